@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace fluxpg::daemon {
+namespace fluxpg {
 
 class Descriptor {
  public:
@@ -26,4 +26,4 @@ class Descriptor {
   int fd_;
 };
 
-}  // namespace fluxpg::daemon
+}  // namespace fluxpg

@@ -1,9 +1,9 @@
-#include <sodium.h>
 
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "base/base64.hpp"
 #include "base/search.hpp"
 #include "etcdctl-adapter/codec.hpp"
 
@@ -119,15 +119,9 @@ std::vector<std::string> texts_at(const Json& parent, const char* field) {
 }
 
 std::string bytes_at(const Json& parent, const char* field) {
-  const std::string text = text_at(parent, field);
-  std::string bytes(text.size(), '\0');
-  std::size_t size = 0;
-  const int failed =
-      sodium_base642bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), text.data(),
-                        text.size(), nullptr, &size, nullptr, sodium_base64_VARIANT_ORIGINAL);
-  require(failed == 0, field, find(parent, field), "base64");
-  bytes.resize(size);
-  return bytes;
+  const std::optional<std::string> bytes = from_base64(text_at(parent, field));
+  require(bytes.has_value(), field, find(parent, field), "base64");
+  return bytes.value();
 }
 
 Header header_of(const Json& json) {

@@ -1,7 +1,7 @@
-#include <sodium.h>
 
 #include <nlohmann/json.hpp>
 
+#include "base/base64.hpp"
 #include "base/check.hpp"
 #include "etcdctl-adapter/codec.hpp"
 
@@ -10,18 +10,10 @@ namespace {
 
 using Json = nlohmann::json;
 
-std::string base64(std::string_view bytes) {
-  std::string text(sodium_base64_ENCODED_LEN(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()),
-                    bytes.size(), sodium_base64_VARIANT_ORIGINAL);
-  text.pop_back();  // the terminating zero
-  return text;
-}
-
 // An empty key would change the meaning of a range.
 std::string key_field(std::string_view key) {
   CHECK(!key.empty());
-  return base64(key);
+  return to_base64(key);
 }
 
 // Large ids are sent as decimal strings, because JSON numbers lose precision above 2^53.
@@ -68,7 +60,7 @@ Body body(const TransferLeadership& c) {
 Body body(const Range& c) {
   Json json{{"key", key_field(c.key)}};
   if (c.prefix) {
-    json["range_end"] = base64(end_of(c.key));
+    json["range_end"] = to_base64(end_of(c.key));
     json["limit"] = std::to_string(c.limit > 0 ? c.limit : kDefaultRangeLimit);
     json["sort_target"] = "CREATE";
     json["sort_order"] = c.newest_first ? "DESCEND" : "ASCEND";
@@ -87,7 +79,7 @@ Json compare(const Compare& c) {
 }
 
 Json write(const Put& put) {
-  Json json{{"key", key_field(put.key)}, {"value", base64(put.value)}};
+  Json json{{"key", key_field(put.key)}, {"value", to_base64(put.value)}};
   if (put.lease)
     json["lease"] = decimal(put.lease);
   return {{"request_put", std::move(json)}};

@@ -1,5 +1,3 @@
-foreach(room verdict core wire net)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
-  endif()
+foreach(folder verdict core wire net)
+  add_subdirectory(${folder})
 endforeach()

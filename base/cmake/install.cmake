@@ -16,12 +16,9 @@ install(DIRECTORY docker/example DESTINATION share/fluxpg COMPONENT tools)  # sm
 install(FILES README.md DESTINATION share/doc/fluxpg COMPONENT tools)
 install(FILES LICENSE DESTINATION share/doc/fluxpg RENAME copyright COMPONENT tools)
 
-# These libraries have another name in each Debian release. With copies of them, a package that was built on Debian 12 installs on 13.
-set(bundled libyaml-cpp libcpp-httplib)
-install(RUNTIME_DEPENDENCY_SET libraries DESTINATION lib/fluxpg COMPONENT tools PRE_INCLUDE_REGEXES ${bundled} PRE_EXCLUDE_REGEXES .)
-foreach(library ${bundled})
-  install(FILES /usr/share/doc/${library}-dev/copyright DESTINATION share/doc/fluxpg RENAME copyright.${library} COMPONENT tools OPTIONAL)
-endforeach()
+# This library has another name in each Debian release. With a copy of it, a package that was built on Debian 12 installs on 13.
+install(RUNTIME_DEPENDENCY_SET libraries DESTINATION lib/fluxpg COMPONENT tools PRE_INCLUDE_REGEXES libyaml-cpp PRE_EXCLUDE_REGEXES .)
+install(FILES /usr/share/doc/libyaml-cpp-dev/copyright DESTINATION share/doc/fluxpg RENAME copyright.libyaml-cpp COMPONENT tools OPTIONAL)
 
 # The programs of the build folder find the scenarios in the same way as installed ones.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/fluxpg)

@@ -1,88 +1,29 @@
-// cpp-httplib speaks the protocol, but does not get the sockets: it would give each client a
-// thread, for as long as the client likes.
+// The usual libraries give each client a thread, for as long as the client likes. This server has
+// none.
 #include "base/http/server.hpp"
 
-#include <httplib.h>
+#include <arpa/inet.h>
+#include <netinet/in.h>
 #include <sys/epoll.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstring>
 #include <list>
+
+#include "base/descriptor.hpp"
+#include "base/http/messages.hpp"
 
 namespace fluxpg::http {
 
 namespace {
 
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() { ::close(fd_); }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  int get() const { return fd_; }
-
- private:
-  int fd_;
-};
-
-// Turns the bytes of a request into those of its answer.
-class Protocol : public httplib::Server {
- public:
-  explicit Protocol(http::Server::Handler handler) {
-    set_pre_routing_handler([handler = std::move(handler), this](const httplib::Request& request,
-                                                                 httplib::Response& response) {
-      const std::string host =
-          request.headers.count("Host") == 1 ? request.headers.find("Host")->second : "";
-      const bool reads = request.method == "GET" || request.method == "HEAD";
-      const Page page =
-          reads
-              ? handler({request.path, {request.params.begin(), request.params.end()}, host, from_})
-              : Page{.status = 405,
-                     .body = "Only GET and HEAD are allowed.\n",
-                     .headers = {{"Allow", "GET, HEAD"}}};
-      response.status = page.status;
-      response.set_content(page.body, page.type);
-      for (const auto& [name, value] : page.headers)
-        response.set_header(name, value);
-      return HandlerResponse::Handled;
-    });
-  }
-
-  std::string answer(const std::string& head, const std::string& from) {
-    from_ = from;
-    httplib::detail::BufferStream stream;
-    stream.write(head.data(), head.size());
-    process(*this, stream);
-    return stream.get_buffer().substr(head.size());
-  }
-
- private:
-  // Compression and ranges would let a client choose how much work an answer is.
-  static void simplify(httplib::Request& request) {
-    request.headers.erase("Accept-Encoding");
-    request.ranges.clear();
-  }
-
-  // Debian 13's version also takes the addresses.
-  template <class Self>
-  static void process(Self& self, httplib::Stream& stream) {
-    bool closed = false;
-    if constexpr (std::is_invocable_v<decltype(&Self::process_request), Self&, httplib::Stream&,
-                                      bool, bool&, decltype(&simplify)>) {
-      self.process_request(stream, true, closed, simplify);
-    } else {
-      self.process_request(stream, "", 0, "", 0, true, closed, simplify);
-    }
-  }
-
-  std::string from_;
-};
-
 class PollingServer final : public Server {
  public:
   PollingServer(Handler handler, Admits admits)
-      : protocol_(std::move(handler)), admits_(std::move(admits)) {}
+      : handler_(std::move(handler)), admits_(std::move(admits)) {}
 
   // Sets errno if it fails.
   bool listen(sockaddr_in address) {
@@ -167,7 +108,7 @@ class PollingServer final : public Server {
     client.in.append(buffer.data(), static_cast<std::size_t>(count));
     if (client.in.find("\r\n\r\n") == std::string::npos)
       return client.in.size() < kMaxHeadBytes;
-    client.out = protocol_.answer(client.in, client.from);
+    client.out = answer_to(client.in, client.from, handler_);
     return write(client) && watch(EPOLL_CTL_MOD, client.socket.get(), EPOLLOUT);
   }
 
@@ -179,7 +120,7 @@ class PollingServer final : public Server {
     return !client.out.erase(0, static_cast<std::size_t>(count)).empty();
   }
 
-  Protocol protocol_;
+  Handler handler_;
   Admits admits_;
   Descriptor epoll_{::epoll_create1(EPOLL_CLOEXEC)};
   Descriptor listener_{::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};

@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <cstring>
 
+#include "base/descriptor.hpp"
 #include "base/ids.hpp"
 #include "gossip/net/keys.hpp"
 
@@ -54,20 +55,9 @@ class Ed25519 final : public Signing {
   std::array<std::uint8_t, crypto_sign_SECRETKEYBYTES> secret_{};
 };
 
-class File {
- public:
-  File(const std::string& path, int flags) : fd_(::open(path.c_str(), flags | O_CLOEXEC, 0600)) {}
-  ~File() {
-    if (fd_ >= 0)
-      ::close(fd_);
-  }
-  File(const File&) = delete;
-  File& operator=(const File&) = delete;
-  int fd() const { return fd_; }
-
- private:
-  int fd_;
-};
+Descriptor open_privately(const std::string& path, int flags) {
+  return Descriptor(::open(path.c_str(), flags | O_CLOEXEC, 0600));
+}
 
 std::string failure(const std::string& path, const char* what) {
   return "identity file " + path + " cannot be " + what + ": " + std::strerror(errno);
@@ -102,9 +92,9 @@ Expected<Seed, std::string> read_seed(const std::string& path, int fd) {
 
 bool sync_directory_of(const std::string& path) {
   const std::size_t slash = path.rfind('/');
-  const File directory(slash == std::string::npos ? "." : path.substr(0, slash + 1),
-                       O_RDONLY | O_DIRECTORY);
-  return directory.fd() >= 0 && ::fsync(directory.fd()) == 0;
+  const Descriptor directory = open_privately(
+      slash == std::string::npos ? "." : path.substr(0, slash + 1), O_RDONLY | O_DIRECTORY);
+  return directory.get() >= 0 && ::fsync(directory.get()) == 0;
 }
 
 Expected<Seed, std::string> create_seed(const std::string& path) {
@@ -113,12 +103,12 @@ Expected<Seed, std::string> create_seed(const std::string& path) {
   const std::string draft = path + ".new";
   {
     // Replaces the draft that a crash may have left.
-    const File file(draft, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW);
-    if (file.fd() < 0)
+    const Descriptor file = open_privately(draft, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW);
+    if (file.get() < 0)
       return unexpected(failure(path, "created"));
     const std::string text = hex(seed.data(), seed.size()) + "\n";
-    if (::write(file.fd(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
-        ::fsync(file.fd()) != 0) {
+    if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
+        ::fsync(file.get()) != 0) {
       return unexpected(failure(path, "written"));
     }
   }
@@ -136,10 +126,10 @@ Expected<Seed, std::string> create_seed(const std::string& path) {
 Expected<std::unique_ptr<Signing>, std::string> load_or_create_identity(const std::string& path) {
   if (sodium_init() < 0)
     return unexpected(std::string("libsodium cannot start: the system gives it no random numbers"));
-  const File file(path, O_RDONLY);
-  if (file.fd() < 0 && errno != ENOENT)
+  const Descriptor file = open_privately(path, O_RDONLY);
+  if (file.get() < 0 && errno != ENOENT)
     return unexpected(failure(path, "opened"));
-  auto seed = file.fd() >= 0 ? read_seed(path, file.fd()) : create_seed(path);
+  auto seed = file.get() >= 0 ? read_seed(path, file.get()) : create_seed(path);
   if (!seed)
     return unexpected(seed.error());
   std::unique_ptr<Signing> identity = std::make_unique<Ed25519>(*seed);

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "base/base64.hpp"
 #include "base/ids.hpp"
 
 namespace fluxpg::harness {
@@ -17,35 +18,9 @@ using Json = nlohmann::json;
 constexpr const char* kEtcdUrl = "http://127.0.0.1:2379";
 constexpr const char* kPatroniUrl = "http://127.0.0.1:8008";
 constexpr Duration kDeadline = milliseconds(900);
-constexpr const char* kAlphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-std::string to_base64(const std::string& text) {
-  std::string out;
-  for (std::size_t at = 0; at < text.size(); at += 3) {
-    std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i)
-      bits = bits << 8 | (at + i < text.size() ? static_cast<unsigned char>(text[at + i]) : 0U);
-    for (std::size_t i = 0; i < 4; ++i)
-      out += at + i > text.size() ? '=' : kAlphabet[bits >> (18 - 6 * i) & 63];
-  }
-  return out;
-}
-
-std::string from_base64(const std::string& text) {
-  std::string out;
-  std::uint32_t bits = 0;
-  int count = 0;
-  for (const char letter : text) {
-    const auto value = std::string(kAlphabet).find(letter);
-    if (value == std::string::npos)
-      break;
-    bits = bits << 6 | static_cast<std::uint32_t>(value);
-    count += 6;
-    if (count >= 8)
-      out += static_cast<char>(bits >> (count -= 8) & 255);
-  }
-  return out;
+std::string decoded(const Json& entry, const char* field) {
+  return from_base64(entry.value(field, "")).value_or("");
 }
 
 // etcd's gateway writes 64-bit numbers as text and omits zeros.
@@ -98,9 +73,9 @@ EtcdAnswer answer_from(const Json& status, const Json& list, const Json& keys,
     return out;
   out.revision = number(keys["header"], "revision");
   for (const Json& entry : keys.value("kvs", Json::array())) {
-    const Json value = Json::parse(from_base64(entry.value("value", "")), nullptr, false);
+    const Json value = Json::parse(decoded(entry, "value"), nullptr, false);
     if (value.is_object())
-      read_key(from_base64(entry.value("key", "")).substr(prefix.size()), value, out);
+      read_key(decoded(entry, "key").substr(prefix.size()), value, out);
   }
   std::sort(out.history.begin(), out.history.end(),
             [](const Decision& a, const Decision& b) { return a.epoch < b.epoch; });
@@ -121,8 +96,8 @@ std::set<std::string> standbys_in(const std::string& value) {
 
 void read_keys_of_patroni(const Json& range, const std::string& prefix, EtcdAnswer& out) {
   for (const Json& entry : range.value("kvs", Json::array())) {
-    const std::string key = from_base64(entry.value("key", "")).substr(prefix.size());
-    out.about_nodes[key] = from_base64(entry.value("value", ""));
+    const std::string key = decoded(entry, "key").substr(prefix.size());
+    out.about_nodes[key] = decoded(entry, "value");
     if (key == "sync")
       out.synchronous = standbys_in(out.about_nodes[key]);
   }

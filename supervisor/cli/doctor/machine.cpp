@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "base/descriptor.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/redaction.hpp"
 #include "supervisor/cli/environment.hpp"
@@ -15,7 +16,6 @@
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
-#include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
@@ -57,7 +57,7 @@ std::string why_not_lasting(const std::string& folder) {
 
 // The file has no name, so nothing is left behind, and the folder stays empty for a clone.
 int error_of_writing(const std::string& folder) {
-  const daemon::Descriptor file(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+  const Descriptor file(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
   if (!file)
     return errno == EOPNOTSUPP ? 0 : errno;
   const std::string page(8192, '\0');

@@ -1,16 +1,12 @@
 #include "supervisor/cli/doctor/peers.hpp"
 
-#include <arpa/inet.h>
-#include <poll.h>
-#include <sys/socket.h>
-
 #include <future>
 #include <nlohmann/json.hpp>
 
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
-#include "supervisor/daemon/os/descriptor.hpp"
+#include "supervisor/daemon/os/tcp_probe.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
@@ -22,40 +18,19 @@ constexpr Duration kPortAnswersWithin = seconds(4);  // the first packet may be 
 constexpr Duration kClocksMayDiffer = seconds(5);  // the measurement includes the way of the answer
 constexpr Duration kClockIsWrong = minutes(5);     // S3 refuses a request from 15 minutes on
 
-enum class PortState : std::uint8_t {
-  kSilent,
-  kRefused,
-  kOpen
-};
+using daemon::PortState;
 using PortStates = std::map<Endpoint, PortState>;
 
-// Sends nothing, so that HAProxy neither logs the connection nor passes it on.
+// All at once.
 PortStates try_ports(const std::vector<Endpoint>& endpoints) {
-  PortStates states;
-  std::vector<daemon::Descriptor> sockets;
-  for (const Endpoint& to : endpoints) {
-    const sockaddr_in address{AF_INET, htons(to.port), {::inet_addr(to.address.c_str())}, {}};
-    daemon::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    const bool has_begun =
-        ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
-        errno == EINPROGRESS;
-    states[to] = !has_begun && errno == ECONNREFUSED ? PortState::kRefused : PortState::kSilent;
-    sockets.push_back(has_begun ? std::move(socket) : daemon::Descriptor());
-  }
+  std::map<Endpoint, std::optional<daemon::TcpProbe>> probes;
+  for (const Endpoint& to : endpoints)
+    probes.emplace(to, daemon::TcpProbe::begin(to));
   const TimePoint deadline = cli::boot_now() + kPortAnswersWithin;
-  for (std::size_t i = 0; i < sockets.size(); ++i) {
-    pollfd wait{sockets[i].get(), POLLOUT, 0};
-    if (!sockets[i] ||
-        ::poll(&wait, 1,
-               static_cast<int>(std::max<std::int64_t>(to_ms(deadline - cli::boot_now()), 0))) != 1)
-      continue;
-    int error = 0;
-    socklen_t size = sizeof error;
-    ::getsockopt(wait.fd, SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error == ECONNREFUSED)
-      states[endpoints[i]] = PortState::kRefused;
-    if (error == 0 || error == ECONNRESET || error == EPIPE)
-      states[endpoints[i]] = PortState::kOpen;
+  PortStates states;
+  for (const auto& [to, probe] : probes) {
+    const bool has_ended = probe && probe->has_ended(deadline - cli::boot_now());
+    states[to] = has_ended ? probe->result() : PortState::kSilent;
   }
   return states;
 }

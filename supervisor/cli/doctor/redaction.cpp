@@ -1,9 +1,9 @@
 #include "supervisor/cli/doctor/redaction.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <nlohmann/json.hpp>
 
+#include "base/http/url.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/json.hpp"
@@ -21,33 +21,6 @@ constexpr const char* kBetweenParts = " \t\r\n:/@?&=,;#'\"\\";
 
 bool is_among(const std::string& word, const char* words) {
   return std::ranges::count(daemon::spelling::words(words, " "), word) != 0;
-}
-
-std::string percent_decoded(const std::string& text) {
-  const auto is_hex = [&text](std::size_t at) {
-    return at < text.size() && std::isxdigit(static_cast<unsigned char>(text[at])) != 0;
-  };
-  std::string plain;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const bool is_escape = text[at] == '%' && is_hex(at + 1) && is_hex(at + 2);
-    plain +=
-        is_escape ? static_cast<char>(std::stoi(text.substr(at + 1, 2), nullptr, 16)) : text[at];
-    if (is_escape)
-      at += 2;
-  }
-  return plain;
-}
-
-std::string percent_encoded(const std::string& text) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string encoded;
-  for (const char each : text) {
-    const auto byte = static_cast<unsigned char>(each);
-    const bool stays =
-        std::isalnum(byte) != 0 || std::string_view("-._~").find(each) != std::string_view::npos;
-    encoded += stays ? std::string{each} : std::string{'%', kDigits[byte >> 4], kDigits[byte & 15]};
-  }
-  return encoded;
 }
 
 // Such as "password" or "postgres".
@@ -134,11 +107,11 @@ void SecretFilter::add(const std::string& value) {
   // A URL is split before and after its decoding, because a password in it may have an encoded
   // separator.
   std::vector<std::string> parts =
-      daemon::spelling::words(value + " " + percent_decoded(value), kBetweenParts);
+      daemon::spelling::words(value + " " + http::percent_decoded(value), kBetweenParts);
   std::erase_if(parts, [](const std::string& part) { return part.size() < kShortestPart; });
   parts.push_back(value);
   for (const std::string& part : parts) {
-    for (const std::string& form : {part, percent_decoded(part), percent_encoded(part)})
+    for (const std::string& form : {part, http::percent_decoded(part), http::percent_encoded(part)})
       secrets_.push_back(daemon::spelling::lower(form));
   }
 }

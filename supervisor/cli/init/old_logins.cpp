@@ -1,9 +1,9 @@
 #include "supervisor/cli/init/old_logins.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
+#include "base/http/url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::init {
@@ -20,21 +20,6 @@ bool leads_to_old_server(const std::string& places, const OldServerNames& names)
       });
 }
 
-// A % without two hexadecimal digits stays, as in most drivers.
-std::string decoded_url_part(const std::string& part) {
-  std::string text;
-  for (std::size_t at = 0; at < part.size(); ++at) {
-    unsigned char byte = 0;
-    const char* digits = part.data() + at + 1;
-    const bool is_escape = part[at] == '%' && at + 2 < part.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    text += is_escape ? static_cast<char>(byte) : part[at];
-    if (is_escape)
-      at += 2;
-  }
-  return text;
-}
-
 // The part before the first separator, and the part after it.
 std::pair<std::string, std::string> cut_url_at(const std::string& text, char separator) {
   const std::size_t at = text.find(separator);
@@ -46,18 +31,18 @@ OldLogin login_of_url_parts(const std::string& credentials, const std::string& a
   const auto [location, query] = cut_url_at(address, '?');
   const auto [place, database] = cut_url_at(location, '/');
   const auto [user, password] = cut_url_at(credentials, ':');
-  OldLogin login{"", daemon::spelling::lower(place), decoded_url_part(database),
-                 decoded_url_part(user), decoded_url_part(password)};
+  OldLogin login{"", daemon::spelling::lower(place), http::percent_decoded(database),
+                 http::percent_decoded(user), http::percent_decoded(password)};
   for (const std::string& parameter : daemon::spelling::words(query, "&")) {
     const auto [name, value] = cut_url_at(parameter, '=');
     if (name == "host")
-      login.place = daemon::spelling::lower(decoded_url_part(value));
+      login.place = daemon::spelling::lower(http::percent_decoded(value));
     if (name == "dbname")
-      login.database = decoded_url_part(value);
+      login.database = http::percent_decoded(value);
     if (name == "user")
-      login.user = decoded_url_part(value);
+      login.user = http::percent_decoded(value);
     if (name == "password")
-      login.password = decoded_url_part(value);
+      login.password = http::percent_decoded(value);
   }
   return login;
 }

@@ -84,8 +84,8 @@ class Directory {
   gossip::Ports ports_;
 };
 
-Expected<daemon::Descriptor, std::string> listen_at(Endpoint& where) {
-  daemon::Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+Expected<Descriptor, std::string> listen_at(Endpoint& where) {
+  Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const int yes = 1;
   ::setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   sockaddr_in address{AF_INET, htons(where.port), {::inet_addr(where.address.c_str())}, {}};
@@ -120,13 +120,13 @@ Expected<daemon::Descriptor, std::string> listen_at(Endpoint& where) {
   }
 }
 
-[[noreturn]] void accept_clients(const daemon::Descriptor& listener, const PrimaryFinder& finder) {
+[[noreturn]] void accept_clients(const Descriptor& listener, const PrimaryFinder& finder) {
   std::atomic<int> clients = 0;
   while (true) {
     // Further clients wait in the kernel's queue.
-    daemon::Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr,
-                                                                 SOCK_NONBLOCK | SOCK_CLOEXEC)
-                                                     : -1);
+    Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr,
+                                                         SOCK_NONBLOCK | SOCK_CLOEXEC)
+                                             : -1);
     if (!socket) {
       std::this_thread::sleep_for(milliseconds(50));
       continue;

@@ -51,7 +51,7 @@ Expected<Authority, std::string> load_authority(const std::string& file) {
 }
 
 // A host that vanishes is noticed within 20 s, as by the nodes.
-Stream::Stream(daemon::Descriptor socket) : socket_(std::move(socket)) {
+Stream::Stream(Descriptor socket) : socket_(std::move(socket)) {
   set_option(descriptor(), IPPROTO_TCP, TCP_NODELAY, 1);
   set_option(descriptor(), SOL_SOCKET, SO_KEEPALIVE, 1);
   set_option(descriptor(), IPPROTO_TCP, TCP_KEEPIDLE, 10);
@@ -62,8 +62,7 @@ Stream::Stream(daemon::Descriptor socket) : socket_(std::move(socket)) {
 Expected<Stream, ConnectError> Stream::connect(const Endpoint& to, const Authority& authority,
                                                const Handshake& handshake, TimePoint deadline) {
   const auto failure = [](const char* reason) { return unexpected(ConnectError{reason}); };
-  Stream stream(
-      daemon::Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)));
+  Stream stream(Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)));
   sockaddr_in address{AF_INET, htons(to.port), {::inet_addr(to.address.c_str())}, {}};
   if (::connect(stream.descriptor(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
           0 &&

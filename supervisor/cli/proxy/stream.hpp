@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
+#include "base/descriptor.hpp"
 #include "base/endpoint.hpp"
 #include "base/expected.hpp"
 #include "base/time.hpp"
-#include "supervisor/daemon/os/descriptor.hpp"
 
 struct ssl_st;
 struct ssl_ctx_st;
@@ -36,7 +36,7 @@ struct ConnectError {
 
 class Stream {
  public:
-  explicit Stream(daemon::Descriptor socket);
+  explicit Stream(Descriptor socket);
   static Expected<Stream, ConnectError> connect(const Endpoint& to, const Authority& authority,
                                                 const Handshake& handshake, TimePoint deadline);
 
@@ -55,7 +55,7 @@ class Stream {
   std::optional<std::size_t> outcome_of_tls(int result) const;
   bool wait(short events, TimePoint deadline) const;
 
-  daemon::Descriptor socket_;
+  Descriptor socket_;
   std::shared_ptr<ssl_st> tls_;
 };
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "supervisor/core/interface/status.hpp"
+#include "supervisor/daemon/os/tcp_probe.hpp"
 
 namespace fluxpg::daemon::health {
 
@@ -18,11 +19,7 @@ class PortSchedule {
     kEtcdClient,
     kEtcdPeer
   };
-  enum class Outcome : std::uint8_t {
-    kOpen,
-    kRefused,
-    kSilent
-  };
+  using Outcome = PortState;
   struct Target {
     NodeId node;
     std::string name;

@@ -132,8 +132,10 @@ void Probes::patroni_seen(PostgresSeen seen) {
   // PostgreSQL may still run after Patroni was killed.
   const bool stopped = patroni_is_down_ && !postmaster_of(context_.settings.postgres_data_dir);
   const auto end = stopped ? end_of_log(context_.settings.postgres_data_dir) : std::nullopt;
-  if (end)
-    seen.timeline = end->timeline, seen.lsn = end->lsn;
+  if (end) {
+    seen.timeline = end->timeline;
+    seen.lsn = end->lsn;
+  }
   const TimePoint now = context_.now().boot;
   if (postgres_ == seen && now - postgres_told_ < kRepeat)
     return;

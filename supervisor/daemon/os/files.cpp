@@ -10,7 +10,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "supervisor/daemon/os/descriptor.hpp"
+#include "base/descriptor.hpp"
 
 namespace fluxpg::daemon {
 

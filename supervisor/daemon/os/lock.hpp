@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
-#include "supervisor/daemon/os/descriptor.hpp"
 
 namespace fluxpg::daemon {
 

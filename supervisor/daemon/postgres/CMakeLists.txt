@@ -4,4 +4,4 @@ fluxpg_module(fluxpg_postgres capture.cpp database_aside.cpp database_setup.cpp 
   variables/password_rules.cpp variables/passwords.cpp variables/scram.cpp variables/secret_change.cpp variables/secret_keeper.cpp
   variables/settings_watch.cpp variables/variables_service.cpp upgrade/formats.cpp upgrade/majors.cpp upgrade/upgrade_service.cpp)
 target_link_libraries(fluxpg_postgres PUBLIC fluxpg_etcd_process fluxpg_status fluxpg_health
-  PRIVATE fluxpg_render yaml-cpp::yaml-cpp nlohmann_json::nlohmann_json OpenSSL::Crypto PostgreSQL::PostgreSQL)
+  PRIVATE fluxpg_base64 fluxpg_render yaml-cpp::yaml-cpp nlohmann_json::nlohmann_json OpenSSL::Crypto PostgreSQL::PostgreSQL)

@@ -4,11 +4,11 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/base64.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/postgres/report.hpp"
-#include "supervisor/daemon/postgres/variables/scram.hpp"
 
 namespace fluxpg::daemon {
 
@@ -172,7 +172,7 @@ void PatroniClient::handle(const supervisor::RestartPostgres& order) const {
 
 // Patroni requires a password for changes.
 void PatroniClient::post(const std::string& node, http::Request request, std::string body) const {
-  const std::string credentials = scram::base64("postgres:" + context_.settings.superuser_password);
+  const std::string credentials = to_base64("postgres:" + context_.settings.superuser_password);
   request.method = "POST";
   request.headers = {"Content-Type: application/json", "Authorization: Basic " + credentials};
   request.body = std::move(body);

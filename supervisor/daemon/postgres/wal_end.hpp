@@ -4,6 +4,9 @@
 // renames old segments for later use. So this checks which pages have their own address, and then
 // follows the records on the last one. It verifies no checksums; PostgreSQL does that when it
 // starts.
+//
+// Patroni's election asks pg_waldump instead (wal_end.py). That reads all WAL since the checkpoint,
+// and needs the programs of the data's version. This must answer at once, and for any version.
 #pragma once
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <memory>
 
-#include "supervisor/daemon/os/descriptor.hpp"
+#include "base/descriptor.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 
 namespace fluxpg::daemon {

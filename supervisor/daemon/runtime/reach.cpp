@@ -1,15 +1,11 @@
 // Tries the ports of the other nodes, and tells the agent which are closed. health::PortSchedule
 // says when.
-#include <arpa/inet.h>
 #include <poll.h>
-#include <sys/socket.h>
-
-#include <cerrno>
 
 #include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/health/port_schedule.hpp"
-#include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/os/tcp_probe.hpp"
 
 namespace fluxpg::daemon {
 
@@ -63,54 +59,27 @@ class Reach : public Service {
     return context_.settings.host_ports.*published(port).field;
   }
 
-  // Sends nothing, so HAProxy neither logs the connection nor passes it on.
   void connect(const Target& target) {
-    const auto socket = std::make_shared<Descriptor>(
-        ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!*socket)
-      return;  // says nothing about the other node
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(number_of(target.port));
-    if (::inet_pton(AF_INET, target.address.c_str(), &address.sin_addr) != 1)
+    // It is empty again once the attempt has been judged.
+    const auto probe = std::make_shared<std::optional<TcpProbe>>(
+        TcpProbe::begin({target.address, number_of(target.port)}));
+    if (!*probe)
       return;
-    const bool begun = ::connect(socket->get(), reinterpret_cast<const sockaddr*>(&address),
-                                 sizeof address) == 0 ||
-                       errno == EINPROGRESS;
-    if (!begun)
-      return schedule_.take(target, errno == ECONNREFUSED ? Outcome::kRefused : Outcome::kSilent);
-
-    const auto finish = [this, socket, target] {
-      if (!*socket)
+    const auto finish = [this, probe, target] {
+      if (!*probe)
         return;
-      schedule_.take(target, outcome_of(*socket));
-      context_.timers.forget(socket->get());
-      *socket = Descriptor();
+      schedule_.take(target, (*probe)->result());
+      context_.timers.forget((*probe)->descriptor());
+      probe->reset();
     };
+    if ((*probe)->has_ended())
+      return finish();
     // The first call may come too early. Then the deadline ends the attempt.
-    context_.timers.when_ready(socket->get(), POLLOUT, [socket, finish] {
-      if (has_ended(*socket))
+    context_.timers.when_ready((*probe)->descriptor(), POLLOUT, [probe, finish] {
+      if (*probe && (*probe)->has_ended())
         finish();
     });
     context_.later(health::PortSchedule::kDeadline, finish);
-  }
-
-  static bool has_ended(const Descriptor& socket) {
-    pollfd wait{socket.get(), POLLOUT, 0};
-    return ::poll(&wait, 1, 0) == 1;
-  }
-
-  static Outcome outcome_of(const Descriptor& socket) {
-    if (!has_ended(socket))
-      return Outcome::kSilent;
-    int error = 0;
-    socklen_t size = sizeof error;
-    ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error == ECONNREFUSED)
-      return Outcome::kRefused;
-    // A proxy that turns the connection away was reached, too.
-    const bool reached = error == 0 || error == ECONNRESET || error == EPIPE;
-    return reached ? Outcome::kOpen : Outcome::kSilent;
   }
 
   // etcd would log a connection without a handshake. Any HTTP answer shows that the port is open,

@@ -1,7 +1,7 @@
 // Delivers SIGTERM and SIGINT through a file descriptor. SIGHUP and SIGPIPE are ignored.
 #pragma once
 
-#include "supervisor/daemon/os/descriptor.hpp"
+#include "base/descriptor.hpp"
 
 namespace fluxpg::daemon {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/time.hpp"
-#include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
 namespace fluxpg::daemon {

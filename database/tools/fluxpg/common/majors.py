@@ -1,7 +1,10 @@
 """The major versions of PostgreSQL in this image. Data is always opened with the programs of the one that wrote it."""
 import contextlib
+import os
 import re
 from pathlib import Path
+
+from .errors import Failed
 
 ROOT = Path("/usr/lib/postgresql")
 
@@ -21,6 +24,14 @@ def of_data(data: Path) -> int | None:
         if found := re.fullmatch(rb"([0-9]{2})\n?", (data / "PG_VERSION").read_bytes()):
             return int(found[1])
     return None
+
+
+def for_new_cluster() -> int:
+    """For a tool that runs without a daemon. Other images leave values in POSTGRES_VERSION such as 14 or `latest`, which don't count."""
+    wanted = os.environ.get("POSTGRES_VERSION", "").strip().partition(".")[0]
+    if re.fullmatch("[0-9]{2}", wanted) and int(wanted) > carried()[-1]:
+        raise Failed(f"POSTGRES_VERSION is {wanted}, which this image lacks: use an image that has it, or remove that variable")
+    return int(wanted if wanted in map(str, carried()) else os.environ["PG_MAJOR"])
 
 
 def programs_for(data: Path, otherwise: Path | None = None) -> Path:

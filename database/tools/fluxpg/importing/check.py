@@ -19,14 +19,6 @@ def source_of_environment() -> str:
     return os.environ.get("IMPORT_FROM") or Path(os.environ.get("IMPORT_FROM_FILE", "/dev/null")).read_text()
 
 
-def major_of_new_cluster() -> int:
-    """Other images leave values in POSTGRES_VERSION such as 14 or `latest`, which count for nothing."""
-    wanted = os.environ.get("POSTGRES_VERSION", "").strip().partition(".")[0]
-    if re.fullmatch("[0-9]{2}", wanted) and int(wanted) > majors.carried()[-1]:
-        raise Failed(f"POSTGRES_VERSION is {wanted}, which this image lacks: use an image that has it, or remove that variable")
-    return int(wanted if wanted in map(str, majors.carried()) else os.environ["PG_MAJOR"])
-
-
 def _request(origin: Address) -> importing.Request:
     user, options = os.environ.get("POSTGRES_USER", ""), initdb_options(os.environ.get("POSTGRES_INITDB_ARGS", ""))
     parts = (part.partition("=") for part in re.split(r",\s*(?=[\w.]+\s*=)", os.environ.get("POSTGRES_SETTINGS", "")))
@@ -58,7 +50,7 @@ def _of_passwords(session: Session, request: importing.Request) -> list[str]:
 
 
 def check(url: str, follows: bool) -> int:
-    request, major = _request(address(url)), major_of_new_cluster()
+    request, major = _request(address(url)), majors.for_new_cluster()
     with open_source(request.address) as session:
         found, notes = source.examine(session), []
         print(f"{request.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "

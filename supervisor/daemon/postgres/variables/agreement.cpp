@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/base64.hpp"
 #include "supervisor/daemon/postgres/variables/scram.hpp"
 
 namespace fluxpg::daemon::variables {
@@ -28,7 +29,7 @@ Prints prints_of(const std::vector<std::string>& keys, const std::string& name,
   Prints prints;
   prints.reserve(keys.size());
   for (const std::string& key : keys)
-    prints.push_back(scram::base64(scram::hmac(key, text).substr(0, kPrintBytes)));
+    prints.push_back(to_base64(scram::hmac(key, text).substr(0, kPrintBytes)));
   return prints;
 }
 

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/base64.hpp"
 #include "base/check.hpp"
 #include "base/ids.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -38,8 +39,8 @@ std::string verifier_of(const std::string& password, const std::string& salt, in
                           EVP_sha256(), length(salted), out(salted)) == 1);
   std::string stored = salted;
   SHA256(in(hmac(salted, "Client Key")), SHA256_DIGEST_LENGTH, out(stored));
-  return "SCRAM-SHA-256$" + std::to_string(iterations) + ":" + base64(salt) + "$" + base64(stored) +
-         ":" + base64(hmac(salted, "Server Key"));
+  return "SCRAM-SHA-256$" + std::to_string(iterations) + ":" + to_base64(salt) + "$" +
+         to_base64(stored) + ":" + to_base64(hmac(salted, "Server Key"));
 }
 
 // The method, iterations, salt and two keys; empty if the text is not a verifier.
@@ -55,12 +56,6 @@ std::string hmac(const std::string& key, const std::string& text) {
   CHECK(HMAC(EVP_sha256(), key.data(), length(key), in(text), text.size(), out(result), nullptr) !=
         nullptr);
   return result;
-}
-
-std::string base64(const std::string& bytes) {
-  std::string text(bytes.size() * 2 + 4, '\0');
-  text.resize(static_cast<std::size_t>(EVP_EncodeBlock(out(text), in(bytes), length(bytes))));
-  return text;
 }
 
 std::string for_login(const std::string& password) {

@@ -6,7 +6,6 @@
 namespace fluxpg::daemon::scram {
 
 std::string hmac(const std::string& key, const std::string& text);
-std::string base64(const std::string& bytes);
 
 // For a role that logs in. libpq first normalises a password that is not ASCII, as clients do. A
 // verifier stays as it is.

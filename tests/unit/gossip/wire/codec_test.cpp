@@ -38,7 +38,7 @@ TEST(Golden, MessagesEqualGoldenFiles) {
   std::set<std::size_t> kinds;
   for (const auto& [name, message] : fixed_messages()) {
     const std::string bytes = as_hex(encode(message));
-    if (std::getenv("FLUXPG_WRITE_GOLDEN") != nullptr) std::ofstream(golden_path(name)) << bytes << "\n";
+    if (std::getenv("UPDATE_GOLDEN") != nullptr) std::ofstream(golden_path(name)) << bytes << "\n";
     std::ifstream file(golden_path(name));
     std::string expected;
     ASSERT_TRUE(file >> expected) << golden_path(name);

@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "supervisor/daemon/os/descriptor.hpp"
+#include "base/descriptor.hpp"
 #include "tests/golden/golden.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
@@ -41,13 +41,13 @@ class RoundTripList : public ::testing::Test {
 
   std::string printed_for(const std::string& answer, bool json = false) const {
     std::filesystem::remove(paths.console);
-    const daemon::Descriptor listener(::socket(AF_UNIX, SOCK_STREAM, 0));
+    const Descriptor listener(::socket(AF_UNIX, SOCK_STREAM, 0));
     sockaddr_un address{AF_UNIX, {}};
     paths.console.copy(address.sun_path, sizeof(address.sun_path) - 1);
     EXPECT_EQ(::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)), 0);
     EXPECT_EQ(::listen(listener.get(), 1), 0);
     const std::jthread router([&] {
-      const daemon::Descriptor client(::accept(listener.get(), nullptr, nullptr));
+      const Descriptor client(::accept(listener.get(), nullptr, nullptr));
       char question[64] = {};
       ::recv(client.get(), question, sizeof(question) - 1, 0);
       EXPECT_STREQ(question, "round-trips\n");

@@ -5,6 +5,8 @@
 #include <netinet/in.h>
 #include <unistd.h>
 
+#include "base/http/messages.hpp"
+
 namespace fluxpg::http {
 namespace {
 
@@ -48,6 +50,22 @@ TEST_F(HttpServer, AnswersGetAndHeadPlainly) {
   EXPECT_THAT(ask("GET /a%20b?q=1 HTTP/1.1\r\nhost: h:1\r\nAccept-Encoding: gzip, br\r\nRange: bytes=0-1"), EndsWith("\r\n\r\n/a b|1|h:1"));
   EXPECT_THAT(ask("GET / HTTP/1.1\r\nHost: a\r\nHost: b"), EndsWith("/||"));
   EXPECT_THAT(ask("HEAD / HTTP/1.0"), testing::AllOf(StartsWith("HTTP/1.1 200"), EndsWith("\r\n\r\n")));
+}
+
+TEST(HttpAnswer, DecodesQueryAndSurvivesItsHandler) {
+  Visit seen;
+  const auto note = [&seen](const Visit& visit) {
+    seen = visit;
+    return Page{.body = "four"};
+  };
+  EXPECT_EQ(answer_to("GET /a+%2?x=1+%2B&y&x=2&&z=%00= HTTP/1.1\r\nHOST:\t h \r\n\r\nHost: body", "", note),
+            "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 4\r\nContent-Type: text/plain; charset=utf-8\r\n\r\nfour");
+  EXPECT_EQ(seen.path, "/a+%2");
+  EXPECT_EQ(seen.query, (std::map<std::string, std::string>{{"x", "1 +"}, {"y", ""}, {"z", std::string("\0=", 2)}}));
+  EXPECT_EQ(seen.host, "h");
+  EXPECT_THAT(answer_to("GET / HTTP/1.1 x\r\n\r\n", "", note), StartsWith("HTTP/1.1 400"));
+  const auto fails = [](const Visit&) -> Page { throw std::runtime_error("broken"); };
+  EXPECT_THAT(answer_to("GET / HTTP/1.1\r\n\r\n", "", fails), StartsWith("HTTP/1.1 500"));
 }
 
 TEST_F(HttpServer, RefusesBadRequestsAndStrangers) {
