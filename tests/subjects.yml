@@ -142,7 +142,7 @@ full-disks:
     - supervisor/core/postgres/health/room.*
     - supervisor/core/postgres/repair/room_keeper.*
     - supervisor/daemon/health/disk_*
-    - supervisor/daemon/health/giving_way.*
+    - supervisor/daemon/health/freeing_space.*
     - supervisor/daemon/health/reserve.*
   uses: [database/tools/fluxpg/backup/wal_queue.py]
   tests:
@@ -214,7 +214,7 @@ local-reads:
     - supervisor/cli/round_trips.*
     - supervisor/daemon/status/round_trips.*
     - tests/harness/shifted_clock.c
-    - tests/support/without_leases.cpp
+    - tests/mutants/without_leases.cpp
   uses:
     - database/messages.h
     - database/pool

@@ -7,7 +7,8 @@ namespace fluxpg::verdict {
 namespace {
 
 // A node that is cut off, or a copy of its volume, must not help to evict the member. But anyone
-// may protect itself, and a voluntary removal needs the victim's consent.
+// may protect itself, and a voluntary removal needs the victim's consent. Its abstention would
+// change nothing.
 bool victim_may_cast(const Ballot& ballot, Choice choice) {
   return choice == Choice::kVeto || (choice == Choice::kAgree && ballot.is_voluntary());
 }
@@ -68,7 +69,7 @@ Expected<void, VoteFlaw> check_vote(const Ballot& ballot, const Vote& vote,
   if (bound->second != vote.node)
     return unexpected(VoteFlaw::kOtherKey);
   if (vote.voter == ballot.victim.member && !victim_may_cast(ballot, vote.choice))
-    return unexpected(VoteFlaw::kVictimMayOnlyVeto);
+    return unexpected(VoteFlaw::kVictimMayNotCastIt);
   if (!signing.verify(vote.node, signed_bytes(ballot, vote), vote.signature))
     return unexpected(VoteFlaw::kWrongSignature);
   return {};

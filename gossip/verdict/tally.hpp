@@ -22,7 +22,7 @@ enum class VoteFlaw : std::uint8_t {
   kNoVoter,
   kNoKey,     // for this voter, in the bindings
   kOtherKey,  // than the one that is bound to this voter
-  kVictimMayOnlyVeto,
+  kVictimMayNotCastIt,
   kWrongSignature,
 };
 

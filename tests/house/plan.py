@@ -60,7 +60,7 @@ ARROWS = {
                          for name in ("status_protocol", "status_messages", "event", "timeline", "round_trips")),
                        *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config",
                        "supervisor/daemon/status/report/text.hpp",
-                       *(f"supervisor/daemon/os/{name}.hpp" for name in ("files", "json", "log_tail", "tcp_probe"))],
+                       *(f"supervisor/daemon/os/{name}.hpp" for name in ("files", "json", "log_tail"))],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
     "simulation/harness/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/harness/containers"],

@@ -3,10 +3,10 @@
 #include <future>
 #include <nlohmann/json.hpp>
 
+#include "base/tcp_probe.hpp"
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
-#include "supervisor/daemon/os/tcp_probe.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
@@ -18,14 +18,13 @@ constexpr Duration kPortAnswersWithin = seconds(4);  // the first packet may be 
 constexpr Duration kClocksMayDiffer = seconds(5);  // the measurement includes the way of the answer
 constexpr Duration kClockIsWrong = minutes(5);     // S3 refuses a request from 15 minutes on
 
-using daemon::PortState;
 using PortStates = std::map<Endpoint, PortState>;
 
 // All at once.
 PortStates try_ports(const std::vector<Endpoint>& endpoints) {
-  std::map<Endpoint, std::optional<daemon::TcpProbe>> probes;
+  std::map<Endpoint, std::optional<TcpProbe>> probes;
   for (const Endpoint& to : endpoints)
-    probes.emplace(to, daemon::TcpProbe::begin(to));
+    probes.emplace(to, TcpProbe::begin(to));
   const TimePoint deadline = cli::boot_now() + kPortAnswersWithin;
   PortStates states;
   for (const auto& [to, probe] : probes) {

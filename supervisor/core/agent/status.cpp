@@ -228,7 +228,7 @@ void tell_next_change(const Now& now, const Observation& facts, const Reconciler
   if (!next.change || members.change().busy() || open)
     return;
   std::string waits_for = is_remover ? report::words(members.retry()) : "the remover";
-  if (members.collector().busy() && members.collector().decides())
+  if (members.collector().busy() && members.collector().is_binding())
     waits_for = "the votes of the other voters";
   const record::Change change = report::with_reason(*next.change);
   out.doing.push_back(wait_about(

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "base/tcp_probe.hpp"
 #include "supervisor/core/interface/status.hpp"
-#include "supervisor/daemon/os/tcp_probe.hpp"
 
 namespace fluxpg::daemon::health {
 

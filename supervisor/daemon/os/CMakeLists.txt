@@ -1,5 +1,5 @@
 # Shared with fluxpgctl.
-fluxpg_module(fluxpg_files files.cpp log_tail.cpp tcp_probe.cpp)
+fluxpg_module(fluxpg_files files.cpp log_tail.cpp)
 target_link_libraries(fluxpg_files PUBLIC fluxpg_base)
 
 fluxpg_module(fluxpg_os bulletin_board.cpp child.cpp clocks.cpp disk.cpp interfaces.cpp lock.cpp log.cpp

@@ -2,10 +2,10 @@
 // says when.
 #include <poll.h>
 
+#include "base/tcp_probe.hpp"
 #include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/health/port_schedule.hpp"
 #include "supervisor/daemon/os/service.hpp"
-#include "supervisor/daemon/os/tcp_probe.hpp"
 
 namespace fluxpg::daemon {
 

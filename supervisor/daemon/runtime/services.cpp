@@ -52,23 +52,23 @@ void Services::start() {
   services_.push_back(make_reach(surroundings_));
   if (!surroundings_.context.settings.patroni_manage)
     return;
-  services_.push_back(make_core_sharing(surroundings_));
-  services_.push_back(make_vitals(surroundings_));
+  services_.push_back(health::make_core_sharing(surroundings_));
+  services_.push_back(health::make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_setup_watch(surroundings_));
   services_.push_back(make_import_watch(surroundings_));
   services_.push_back(make_own_certificate(surroundings_));
   services_.push_back(make_capture(surroundings_));
-  services_.push_back(make_wear(surroundings_));
+  services_.push_back(health::make_wear(surroundings_));
   services_.push_back(make_logs(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
   services_.push_back(make_read_shares(surroundings_));
   services_.push_back(make_placement(surroundings_));
-  services_.push_back(make_diagnosis(surroundings_));
+  services_.push_back(health::make_diagnosis(surroundings_));
   services_.push_back(make_tools(surroundings_));
-  services_.push_back(make_dumps(surroundings_));
+  services_.push_back(health::make_dumps(surroundings_));
   services_.push_back(make_upgrade(surroundings_));
 }
 

@@ -26,7 +26,7 @@ class Claim(NamedTuple):
     stuck_since: float = 0
     # When it took the repository from another cluster; 0: it has always had it.
     taken_at: float = 0
-    # The former writer, if that was alive until shortly before. It gets the repository back if it returns. Empty: nobody does.
+    # The former writer, if the new one has seen it at work. It gets the repository back if it returns. Empty: nobody does.
     returns_to: str = ""
     # The restore points from which a restored cluster has become the writer. They outlast a change of the writer, so that a RESTORE
     # that was left in the variables does not undo that cluster's commits.

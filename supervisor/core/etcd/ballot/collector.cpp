@@ -16,9 +16,9 @@ constexpr Duration kGossipTakes = milliseconds(300);
 }  // namespace
 
 void BallotCollector::open(const Now& now, const Observation& observed, record::Change change,
-                           bool decides, Effects& out) {
+                           bool is_binding, Effects& out) {
   change_ = std::move(change);
-  decides_ = decides;
+  is_binding_ = is_binding;
   certificate_ = {};
   verdict::Ballot& ballot = certificate_.ballot;
   ballot.id = out.random().nonce();
@@ -106,7 +106,7 @@ void BallotCollector::conclude(const Now& now, State state) {
   state_ = state;
   closed_at_ = now.boot;
   resend_at_ = kNever;
-  if (decides_ && state != State::kAgreed) {
+  if (is_binding_ && state != State::kAgreed) {
     contested_until_[change_.member] =
         now.boot + (state == State::kVetoed ? kAfterVeto : kAfterTooFewVotes);
   }

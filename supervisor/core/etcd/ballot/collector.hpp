@@ -16,9 +16,9 @@ class BallotCollector {
  public:
   using State = BallotState;
 
-  // Opens a ballot about `change.member`. `decides`: a removal follows if the voters agree.
+  // Opens a ballot about `change.member`. `is_binding`: a removal follows if the voters agree.
   // Otherwise the ballot only informs.
-  void open(const Now& now, const Observation& observed, record::Change change, bool decides,
+  void open(const Now& now, const Observation& observed, record::Change change, bool is_binding,
             Effects& out);
   // Takes a vote of any voter, this node included.
   void take(const Now& now, const Observation& observed, const verdict::Vote& vote);
@@ -30,7 +30,7 @@ class BallotCollector {
 
   bool busy() const { return state_ == State::kCollecting; }
   State state() const { return state_; }
-  bool decides() const { return decides_; }
+  bool is_binding() const { return is_binding_; }
   const record::Change& change() const { return change_; }
   const verdict::Certificate& certificate() const { return certificate_; }
   const verdict::Tally& tally() const { return tally_; }
@@ -40,7 +40,7 @@ class BallotCollector {
   // When the last ballot about this member was opened; TimePoint{}: never.
   TimePoint asked_about(MemberId member) const;
   // The caller has used the result of the ballot, or does not need it.
-  void settle() { decides_ = decides_ && busy(); }
+  void forget_result() { is_binding_ = is_binding_ && busy(); }
   std::optional<BallotView> view(const Now& now, const Observation& observed) const;
   const std::map<std::string, std::uint64_t>& counters() const { return counters_; }
 
@@ -49,7 +49,7 @@ class BallotCollector {
   void send(const Observation& observed, Effects& out) const;
 
   State state_ = State::kNone;
-  bool decides_ = false;
+  bool is_binding_ = false;
   record::Change change_;
   verdict::Certificate certificate_;
   verdict::Tally tally_;

@@ -6,8 +6,9 @@
 // 4. The etcd leader writes /fluxpg/{app}/founded. This commits the plan. Before that, a plan of a
 //    higher round may replace it.
 //
-// Two plans cannot both start. Each needs the promises of more than half of the nodes, and a node
-// promises a higher round only after it has stopped the etcd of the earlier one.
+// Two plans cannot both be committed. A plan needs the promises of all nodes that could found a
+// cluster, which must be more than half of all. And a founder promises a higher round only after it
+// has stopped the etcd of the earlier one.
 //
 // If etcd's data is lost on all nodes and PostgreSQL's is not, the plan also names the database,
 // and the node whose copy goes furthest. Only that node proposes, and its PostgreSQL starts first.

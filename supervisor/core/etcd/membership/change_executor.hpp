@@ -3,25 +3,23 @@
 // 1. Open: write the record, with the certificate if a voter is removed.
 // 2. Refute: close it if the victim proves to be alive, and no call can have been sent yet.
 // 3. Last look: ask the etcds that remain, and that of the member itself (last_look.cpp).
-// 4. Call: read the remover key, the record and a linearizable member list once more, then call
-// this
-//    node's etcd.
+// 4. Call: read the remover key, the record and a linearizable member list once more, and then call
+//    this node's etcd.
 // 5. Close as done when etcd confirms the change. Until then, repeat from 3. While there is an
-//    objection (objections.hpp), call nothing, and close as void after 60 s.
+//    objection (objections.hpp), call nothing. Close as void once 60 s have passed since this node
+//    became the remover, and since its last call. If they have passed already, that is at once.
 //
 // Two nodes can both believe that they are the remover. They still cannot make two changes:
-// - The record is one key. Each write of it is a transaction that compares the revisions of the
-// record
-//   and of the remover key. So a former remover can neither open nor close a decision, and a new
-//   decision needs the last one to be closed.
+// - The record is one key. Each write of it compares the revisions of the record and of the remover
+//   key. So a former remover can neither open nor close a decision. And no decision is opened
+//   before the last one is closed.
 // - etcd's calls for members compare nothing, so a former remover's call can still arrive. But that
 //   call is for the open decision, which the new remover continues with the same call. A repeated
 //   call changes nothing more.
-// - So the only danger is a call that arrives after its decision was given up. A call is sent at
-// most
-//   5 s after its sender has read that it holds the key, and has a deadline of 5 s. A remover gives
-//   a decision up only if no call was ever sent, or 60 s after the last one can have been. This
-//   last step rests on time: on no call being under way for that long.
+// - So the only danger is a call that arrives after its decision was given up. A remover gives one
+//   up only if it knows that each call was refused or never sent, or 60 s after the last one can
+//   have been sent. A call follows its sender's read of the key within 5 s, and has a deadline of
+//   5 s. This step rests on time: on no call being under way for that long.
 #pragma once
 
 #include <optional>

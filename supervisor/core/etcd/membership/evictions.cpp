@@ -49,8 +49,8 @@ Ruling rule_on_unlisted(const Silence& silence, const PlanInput& input,
 }
 
 // This voter may return with its data. So it is evicted early only if that gains something.
-Ruling rule_on_listed(const MemberFacts& voter, const Silence& silence, const PlanInput& input,
-                      const MembershipSettings& rules) {
+Ruling rule_on_listed_or_unknown(const MemberFacts& voter, const Silence& silence,
+                                 const PlanInput& input, const MembershipSettings& rules) {
   const std::size_t voters = input.voters.size();
   if (silence.length < rules.dead_for_listed)
     return wait_for::SilenceOfListed{silence, rules.dead_for_listed};
@@ -85,7 +85,7 @@ Ruling rule_on_silent(const MemberFacts& voter, const PlanInput& input,
     return wait_for::EndOfPlannedStop{silence, rules.listed_grace, !input.from_nodes};
   if (voter.presence == Presence::kUnlisted)
     return rule_on_unlisted(silence, input, rules);
-  return rule_on_listed(voter, silence, input, rules);
+  return rule_on_listed_or_unknown(voter, silence, input, rules);
 }
 
 // The dead voters, the longest silent first. Then those whose daemon has long failed to start etcd.

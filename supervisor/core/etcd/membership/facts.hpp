@@ -11,6 +11,12 @@
 
 namespace fluxpg::supervisor {
 
+// A live node also has a Standing. From best to worst, it is:
+// - eligible;
+// - surplus: Flux may delete it at any moment, because it has more instances than it should;
+// - unreachable: it calls out, but most voters cannot open one of its ports;
+// - a twin: an empty node behind the address of another one.
+
 // One member of etcd. Its node runs that etcd and the daemon, and either can fail alone. Gossip
 // hears only the daemon.
 struct MemberFacts {
@@ -32,8 +38,8 @@ struct MemberFacts {
 
   // Only if it is not.
   bool etcd_answers = false;  // to this node
-  // Since its daemon or its etcd was last heard. Only time in which this node heard a majority
-  // counts.
+  // Since its daemon or its etcd was last heard, but at most since this node has heard a majority
+  // without a break. A node that was cut off has learned nothing about the others.
   Duration silent_for{};
   // Unlisted: all answers of the Flux API have lacked it for 20 s, from two backends if two answer.
   // Unknown: too few answers tell.

@@ -1,7 +1,8 @@
 // Decides how a node becomes a voter: it is added as a learner, and promoted when it has caught up.
 //
 // A learner does not count for the quorum. So neither its addition nor its removal needs a ballot.
-// etcd allows one learner at a time.
+// etcd allows one learner at a time, so by default a learner loses that slot after 10 min without
+// progress, or after 30 s of silence. A listed one may be silent for 15 min if no node needs it.
 #pragma once
 
 #include <optional>

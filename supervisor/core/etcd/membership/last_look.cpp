@@ -21,8 +21,9 @@ bool is_learner_in(const etcd::MemberList& list, MemberId id) {
 
 // ---- 1. The etcds that remain ----
 
-// After the removal of a voter, the others must be a majority of themselves. Gossip knows only
-// daemons, and etcd's own check counts the member that is to go. So the etcds are asked.
+// The voters that stay must have a working majority among themselves. That one can be smaller than
+// the ballot's, which counts the victim. Gossip knows only daemons, and etcd does not check who is
+// connected when it removes a member that is down. So the etcds are asked.
 void ChangeExecutor::begin_last_look(const Context& context, const record::Record& record) {
   if (!record.change.removes_voter())
     return ask_subject(context, record);
@@ -35,13 +36,14 @@ void ChangeExecutor::begin_last_look(const Context& context, const record::Recor
   ask_remaining(context, record);
 }
 
-// Nobody can ask the etcd of an unreachable voter. But a voter signs only after its own etcd has
+// Nobody can ask the etcd of an unreachable voter. But a voter agrees only after its own etcd has
 // answered, so a fresh vote says as much. Without this, no member could be removed beside such a
 // voter, and etcd would then add none either.
 bool ChangeExecutor::has_answered_by_vote(const Context& context, const record::Record& record,
                                           MemberId voter) const {
   if (context.observed.standing(context.observed.node_of(voter)) != Standing::kUnreachable)
     return false;
+  // Only the process that has opened the decision knows its age.
   const bool is_fresh = attempt_.opened_under && context.now.boot - attempt_.since < kVoteIsFresh;
   if (!is_fresh)
     return false;
@@ -114,7 +116,8 @@ void ChangeExecutor::took_status(const Context& context, Step step, const etcd::
 void ChangeExecutor::read_back(const Context& context) {
   looked_at_key_ = context.now.boot;
   const std::string prefix = record::decision_prefix(context.observed.config.app);
-  ask(Step::kReadBack, etcd::Range{prefix, true, false, 0, false}, seconds(2), context.out);
+  ask(Step::kReadBack, etcd::Range{.key = prefix, .prefix = true, .serializable = false},
+      seconds(2), context.out);
 }
 
 void ChangeExecutor::took_read_back(const Context& context, const etcd::RangeResult& range) {
@@ -130,7 +133,7 @@ void ChangeExecutor::took_read_back(const Context& context, const etcd::RangeRes
   const bool has_key = context.lease.held() && key_revision == context.lease.revision();
   if (!has_key || epoch != attempt_.epoch)
     return postpone(context.now, kReadAgain, delay::KeyOrRecordChanged{});
-  ask(Step::kListing, etcd::ListMembers{true}, seconds(3), context.out);
+  ask(Step::kListing, etcd::ListMembers{.linearizable = true}, seconds(3), context.out);
 }
 
 // ---- 4. The member list ----
@@ -154,11 +157,11 @@ std::optional<Delay> ChangeExecutor::hold_on_call(const Context& context,
                                                   const etcd::MemberList& list) const {
   if (electorate_of(list) != record.electorate)
     return delay::VotersChanged{};
-  // If the majority is lost during the call, the recovery must know that the voters may have
-  // changed.
+  // Each voter saves an open change to its disk. If the majority is lost during the call, the
+  // recovery must know that the voters may have changed.
   if (!remembers(context.observed.state.voters(), record.change))
     return delay::ForNoteOnDisk{};
-  // The removal of a learner had no ballot, so it must not hit a voter.
+  // Each removal of a learner has this rule. It had no ballot, so it must not hit a voter.
   if (record.change.rule == record::Rule::kGhostLearner &&
       !is_learner_in(list, record.change.member))
     return delay::ForAnotherLook{};

@@ -34,7 +34,7 @@ bool has_shown_life(const Observation& observed, const record::Change& change, T
   const TimePoint etcd_last_worked = observed.liveness.last(change.node, TimePoint{});
   if (etcd_last_worked > since)
     return true;
-  // This rule holds also beside a live daemon, so only the etcd counts.
+  // This rule also evicts a silent etcd beside a live daemon, so only the etcd counts.
   if (change.rule == record::Rule::kAbandoned)
     return false;
   // The daemon was dead at the decision. If it is as much as a suspect now, it has answered since.

@@ -7,7 +7,8 @@
 namespace fluxpg::supervisor {
 
 // Removals come first, because etcd adds no member while a voter is down. The learner comes before
-// newcomers, because etcd allows only one. A change that has to wait blocks none after it.
+// newcomers, because etcd allows only one. A change that has to wait blocks none after it. One that
+// is due does, until a ballot about it fails.
 Plan plan(const PlanInput& input, const MembershipSettings& rules) {
   Plan out;
   out.change = plan_eviction(input, rules, out.waiting);

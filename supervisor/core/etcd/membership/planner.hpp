@@ -7,10 +7,12 @@
 // - evictions.cpp: the removal of a voter that is dead, or whose etcd is.
 // - voluntary.cpp and seats.cpp: the removal of a live voter that consents.
 // - joining.cpp: learners and newcomers.
+//
 // It gets a Cause or a Wait in interface/reasons/plan.hpp, whose sentence the compiler then demands
-// in report/membership.cpp. A new fact goes into facts.hpp, and a new time into
-// interface/settings.hpp. Prefer a Cause of an existing record::Rule, because a remover of an older
-// release carries out no decision whose rule it does not know.
+// in report/membership.cpp. Prefer a Cause of an existing record::Rule, because a remover of an
+// older release carries out no decision whose rule it does not know. A new time goes into
+// interface/settings.hpp. A new fact goes into facts.hpp and planner_input.cpp, and also into
+// gossip/core/member.hpp if nodes announce it.
 #pragma once
 
 #include <optional>

@@ -85,12 +85,12 @@ void Reconciler::decide(const Now& now, const Observation& observed, Effects& ou
     watch_learner(now, observed, false, out);
   // A ballot that ends now decides nothing, because its votes would be old when it could.
   if (!may_decide(now, observed))
-    return collector_.settle();
+    return collector_.forget_result();
   const PlanInput input = gather(now, observed, learner_, collector_);
   watch_learner(now, observed, true, out);
   if (collector_.busy())
     return;
-  if (collector_.decides())
+  if (collector_.is_binding())  // it has ended, and its result has not been used yet
     return follow_ballot(now, observed, out);
   const std::optional<DueChange> due = plan(input, observed.config.rules).change;
   if (due && now.boot >= retry_decision_at_)
@@ -122,8 +122,8 @@ void Reconciler::begin(const Now& now, const Observation& observed, const record
 }
 
 void Reconciler::start_ballot(const Now& now, const Observation& observed, record::Change change,
-                              bool decides, Effects& out) {
-  collector_.open(now, observed, std::move(change), decides, out);
+                              bool is_binding, Effects& out) {
+  collector_.open(now, observed, std::move(change), is_binding, out);
   take(now, observed, verdict::Ballot(collector_.certificate().ballot), std::nullopt, out);
   // Sets its deadline.
   relay_.tick(now, observed, lease_.held_lease(observed.config.app), collector_, out);
@@ -131,7 +131,7 @@ void Reconciler::start_ballot(const Now& now, const Observation& observed, recor
 
 // A ballot that decides about a removal has ended. Writes the decision, or says what is missing.
 void Reconciler::follow_ballot(const Now& now, const Observation& observed, Effects& out) {
-  collector_.settle();
+  collector_.forget_result();
   const record::Change& change = collector_.change();
   const verdict::Tally& tally = collector_.tally();
   if (collector_.state() != BallotCollector::State::kAgreed) {
@@ -139,7 +139,9 @@ void Reconciler::follow_ballot(const Now& now, const Observation& observed, Effe
                     report::words(tally, observed.names()));
   }
   // The short wait of this rule rests on the Flux API, whose backends can be wrong. So a majority
-  // must have seen the victim as unlisted, each in its own polls.
+  // must have seen the victim as unlisted, each in its own polls. Until then the ballot is
+  // repeated, and no other change is made. That ends when the lists of the voters agree, either
+  // way.
   if (change.rule == record::Rule::kUnlisted && tally.unlisted < tally.needed) {
     retry_decision_at_ = now.boot + kRetryUnlisted;
     retry_ = Retry::kVotersSeeItListed;

@@ -67,7 +67,7 @@ class Reconciler {
   void begin(const Now& now, const Observation& observed, const record::Change& change,
              Effects& out);
   void start_ballot(const Now& now, const Observation& observed, record::Change change,
-                    bool decides, Effects& out);
+                    bool is_binding, Effects& out);
   void follow_ballot(const Now& now, const Observation& observed, Effects& out);
   void advise(const Now& now, const Observation& observed, const PlanInput& input, Effects& out);
   void watch_learner(const Now& now, const Observation& observed, bool closely, Effects& out);

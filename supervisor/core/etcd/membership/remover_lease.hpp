@@ -3,7 +3,7 @@
 // The remover holds a key in etcd, with a lease of 6 s. A voter gets it by a transaction that
 // succeeds only if the key does not exist, so etcd has at most one remover at any revision. But a
 // node can still believe that it is the remover after its lease has ended, for example after a
-// suspension. So the key only prevents duplicate work. change_executor.hpp says why that is safe.
+// suspension. So the lease alone is not safe. change_executor.hpp says what is.
 #pragma once
 
 #include <optional>

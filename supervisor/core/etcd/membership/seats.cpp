@@ -30,8 +30,8 @@ bool successor_waits(const PlanInput& input) {
 }
 
 // Surplus voters go in the order in which Flux removes them. Otherwise the next removal could take
-// one of the last two voters.
-// The remover may never have seen the rows of old nodes, so it follows the voter that consents.
+// one of the last two voters. The remover may never have seen the rows of old nodes, so it follows
+// the voter that consents.
 auto dispensability(const MemberFacts& voter) {
   const bool goes_by_age = voter.standing == Standing::kSurplus;
   const WallPoint since = goes_by_age ? voter.running_since : WallPoint{};

@@ -145,7 +145,7 @@ void Ladder::judge_standstill(const Now& now, const Observation& observed, const
 }
 
 // While the primary does not serve this node, the cause lies elsewhere, and no rung would help. If
-// the primary says that waiting is in vain, the ladder does not wait.
+// the primary says that waiting is in vain, kStandstillShows is enough.
 bool Ladder::has_stood_still_long_enough(const Now& now, const Observation& observed) const {
   if (!standstill_ || !standstill_->comparison.obstacle.empty())
     return false;

@@ -36,7 +36,7 @@ TEST(Certificate, ChangedVoteIsRefused) {
 TEST(Certificate, VoterCountsOnce) {
   record::Record r = signed_removal();
   r.certificate.votes[1] = r.certificate.votes[0];
-  EXPECT_EQ(check(r, kVerifier).dead, 1U);
+  EXPECT_EQ(check(r, kVerifier).agreeing, 1U);
   EXPECT_FALSE(check(r, kVerifier).valid);
 }
 

@@ -9,7 +9,7 @@
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
 
-namespace fluxpg::daemon {
+namespace fluxpg {
 
 enum class PortState : std::uint8_t {
   kSilent,
@@ -33,4 +33,4 @@ class TcpProbe {
   int error_ = 0;  // with which the attempt has ended at once
 };
 
-}  // namespace fluxpg::daemon
+}  // namespace fluxpg

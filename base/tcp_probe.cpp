@@ -1,4 +1,4 @@
-#include "supervisor/daemon/os/tcp_probe.hpp"
+#include "base/tcp_probe.hpp"
 
 #include <arpa/inet.h>
 #include <poll.h>
@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 
-namespace fluxpg::daemon {
+namespace fluxpg {
 
 std::optional<TcpProbe> TcpProbe::begin(const Endpoint& to) {
   TcpProbe probe;
@@ -43,4 +43,4 @@ PortState TcpProbe::result() const {
   return reached ? PortState::kOpen : PortState::kSilent;
 }
 
-}  // namespace fluxpg::daemon
+}  // namespace fluxpg
