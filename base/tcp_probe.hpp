@@ -12,9 +12,9 @@
 namespace fluxpg {
 
 enum class PortState : std::uint8_t {
-  kSilent,
+  kOpen,
   kRefused,
-  kOpen
+  kSilent
 };
 
 class TcpProbe {

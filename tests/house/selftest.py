@@ -78,7 +78,7 @@ class Checks(unittest.TestCase):
     def test_a_file_of_401_lines_is_too_long(self):
         self.accepted("lengths", {"tests/a.cpp": "// x\n" * 400, "base/a.cpp": "// x\n" * 500})
         self.refused("lengths", {"tests/a.cpp": "// x\n" * 401}, "has 401 lines")
-        self.refused("lengths", {"base/a.cpp": "// x\n" * 501}, "has 501 lines")
+        self.refused("lengths", {"tests/a.cpp": "", "base/a.cpp": "// x\n" * 501}, "has 501 lines")
 
     def test_a_header_begins_with_a_sentence_and_pragma_once(self):
         self.accepted("lengths", {"base/a.hpp": HEADER})
