@@ -12,6 +12,7 @@ list(TRANSFORM mutated_files PREPEND ${copies}/ OUTPUT_VARIABLE written)
 add_custom_command(OUTPUT ${written} ${copies}/list.inc COMMAND ${mutate} ${copies}
                    DEPENDS ${mutated_files} ${tables} ${CMAKE_CURRENT_LIST_DIR}/mutate.py COMMENT "Writing the mutants" VERBATIM)
 add_custom_target(write-mutants DEPENDS ${copies}/list.inc)
+add_dependencies(tests-tidy write-mutants)  # clang-tidy reads list.inc
 
 fluxpg_module(fluxpg_mutant_list ${CMAKE_CURRENT_LIST_DIR}/list.cpp)
 target_include_directories(fluxpg_mutant_list PRIVATE ${copies})

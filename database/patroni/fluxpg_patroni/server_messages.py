@@ -19,7 +19,8 @@ TOOL_ERROR = re.compile(r"^(pg_\w+): error: (.*)", re.MULTILINE)
 
 def _append(process: str, severity: str, message: str) -> None:
     line = json.dumps({"process": process, "severity": severity, "message": message[:1000]}) + "\n"
-    with contextlib.suppress(OSError), open(os.open(SERVER_MESSAGES, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "ab", buffering=0) as file:
+    flags = os.O_WRONLY | os.O_APPEND | os.O_CREAT
+    with contextlib.suppress(OSError), open(os.open(SERVER_MESSAGES, flags, 0o600), "ab", buffering=0) as file:
         if file.seek(0, os.SEEK_END) > LARGEST:
             file.truncate(0)
         file.write(line.encode())

@@ -12,10 +12,12 @@ constexpr std::int64_t kMin = 60 * kS;
 constexpr std::int64_t kHour = 60 * kMin;
 
 // Creates a function that returns the setting's field, also in a nested struct.
+// NOLINTBEGIN(bugprone-macro-parentheses)
 #define AT(member)            \
   [](Settings & s) -> auto& { \
     return s.member;          \
-  }  // NOLINT(bugprone-macro-parentheses)
+  }
+// NOLINTEND(bugprone-macro-parentheses)
 
 Row text(const char* name, const char* env, Kind kind, Field field, const char* help) {
   return {name, env, kind, field, 0, 0, "", help};

@@ -110,12 +110,18 @@ def taken(claim: Claim | None, cluster: str, now: float, may_return: bool) -> Cl
 
 
 def noted_as(claim: Claim, restore_point: str) -> str:
-    """The last entry of `restore_points` that means `restore_point`, or an empty text. Release 0.4.0 has kept a slash at the end of RESTORE_FROM."""
+    """The last entry of `restore_points` that means `restore_point`, or an empty text.
+
+    Release 0.4.0 has kept a slash at the end of RESTORE_FROM.
+    """
     return next((each for each in reversed(claim.restore_points) if restore_point in (each, each.rstrip("/"))), "")
 
 
 def has_backup_since(claim: Claim, restore_point: str, timelines: Iterable[int]) -> bool:
-    """True if one of the backups with these timelines was made after the restore to `restore_point`. Release 0.4.0 has not noted `first_timelines`."""
+    """True if one of the backups with these timelines was made after the restore to `restore_point`.
+
+    Release 0.4.0 has not noted `first_timelines`.
+    """
     if claim.first_timelines.get(restore_point) == 0:  # that cluster was upgraded since, so the timelines say nothing
         return True
     return any(timeline >= claim.first_timelines.get(restore_point, 0) for timeline in timelines)

@@ -74,7 +74,7 @@ def _request(arguments: list[str]) -> extract.Request:
     if columns and (len(tables) != 1 or "--into" in given):
         sys.exit("--column needs exactly one --table, and does not work with --into")
     return extract.Request(given["--at"], given.get("--database", ""), tables, Path(given.get("--scratch", settings.HOME)).absolute(),
-                        given.get("--into", ""), columns)
+                           given.get("--into", ""), columns)
 
 
 def _copy_back(arguments: list[str]) -> Verb:

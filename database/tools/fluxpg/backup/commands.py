@@ -7,7 +7,8 @@ from ..common import majors
 from ..common.text import amount, span, utc
 from ..common.wal import SEGMENT_SIZE, parse_lsn
 from ..contract import PRIORITY_OF_CLIENTS
-from . import claim, drops, eras, listing, notes, origin, outside, peers, pgbackrest, postgres, restore_test, store, ownership, upkeep, writer
+from . import (claim, drops, eras, listing, notes, origin, outside, ownership, peers, pgbackrest, postgres, restore_test, store, upkeep,
+               writer)
 from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan

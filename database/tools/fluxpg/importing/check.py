@@ -23,7 +23,7 @@ def _request(origin: Address) -> importing.Request:
     user, options = os.environ.get("POSTGRES_USER", ""), initdb_options(os.environ.get("POSTGRES_INITDB_ARGS", ""))
     parts = (part.partition("=") for part in re.split(r",\s*(?=[\w.]+\s*=)", os.environ.get("POSTGRES_SETTINGS", "")))
     return importing.Request(origin, "", user or "postgres", os.environ.get("POSTGRES_DB") or user, False, options.chosen, options.words,
-                          {name.strip().lower(): value.strip().strip("'\"") for name, _, value in parts if value})
+                             {name.strip().lower(): value.strip().strip("'\"") for name, _, value in parts if value})
 
 
 def _of_following(session: Session, origin: Address) -> list[str]:
@@ -53,7 +53,8 @@ def check(url: str, follows: bool) -> int:
     request, major = _request(address(url)), majors.for_new_cluster()
     with open_source(request.address) as session:
         found, notes = source.examine(session), []
-        print(f"{request.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "
+        print(f"{request.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} "
+              f"in {len(session.column(catalog.TABLES))} tables. "
               f"Each node needs {megabytes(found.size * 4 // 3)} free.")
         print(f"Encoding {found.encoding}, locale {found.row['datcollate']}, extensions: {some(found.extensions)}.", flush=True)
         of_following = _of_following(session, request.address)

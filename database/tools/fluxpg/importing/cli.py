@@ -166,7 +166,8 @@ def _run(verb: str, options: set[str], url: str) -> int:
         setback.lift(node)
         print("The import is tried again. `fluxpgctl status` shows its progress.")
     elif not imported:
-        raise Failed("This node has no imported database yet" if node.variables.get("import_from") and not (node.data / "PG_VERSION").exists()
+        is_awaited = node.variables.get("import_from") and not (node.data / "PG_VERSION").exists()
+        raise Failed("This node has no imported database yet" if is_awaited
                      else "This database was not imported, or by a release without a report")
     elif verb == "look":
         print(json.dumps(following.look(node, imported).fields()))

@@ -39,7 +39,7 @@ def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> str:
     compared.compare(pair, differing)
     compared.keep_only([table for table in found if table not in unknown])
     notes += compared.notes() + [Missing("Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
-                                      f"{some([table.name for table in unknown])}.")] * bool(unknown)
+                                         f"{some([table.name for table in unknown])}.")] * bool(unknown)
     return compared.sentence()
 
 

@@ -58,8 +58,9 @@ def undo_earlier_attempts(node: Node) -> None:
 def import_database(server: Server, node: Node, options: InitdbOptions, reporter: Reporter) -> None:
     if node.variables["fault"]:
         raise Failed(node.variables["fault"])
-    request = importing.Request(address(node.variables["import_from"]), node.app, node.user, node.variables["database"] or node.variables["user"],
-                          node.variables.get("follow") == "on", options.chosen, options.words, node.parameters())
+    request = importing.Request(address(node.variables["import_from"]), node.app, node.user,
+                                node.variables["database"] or node.variables["user"], node.variables.get("follow") == "on",
+                                options.chosen, options.words, node.parameters())
 
     def stop_if_cancelled() -> None:
         if node.copy_is_cancelled():

@@ -97,9 +97,11 @@ def test_settings_of_the_operator_return_unless_their_variable_has_changed():
 
 
 @pytest.mark.parametrize("last, newest, is_due", [
-    (restore_test.Result(), 0, False), (restore_test.Result(), 99000, False), (restore_test.Result(), 90000, True), (restore_test.Result(50000, 50000), 90000, False),
-    (restore_test.Result(10000, 10000), 90000, True), (restore_test.Result(99900, 10000), 90000, False), (restore_test.Result(95000, error="x"), 90000, True),
-    (restore_test.Result(99000, error="x"), 90000, False), (restore_test.Result(99000, error="x"), 99500, True), (restore_test.Result(10 ** 9, 10 ** 9), 1, True)])
+    (restore_test.Result(), 0, False), (restore_test.Result(), 99000, False), (restore_test.Result(), 90000, True),
+    (restore_test.Result(50000, 50000), 90000, False), (restore_test.Result(10000, 10000), 90000, True),
+    (restore_test.Result(99900, 10000), 90000, False), (restore_test.Result(95000, error="x"), 90000, True),
+    (restore_test.Result(99000, error="x"), 90000, False), (restore_test.Result(99000, error="x"), 99500, True),
+    (restore_test.Result(10 ** 9, 10 ** 9), 1, True)])
 def test_proof_is_due(last, newest, is_due):
     assert restore_test.is_due(last, {"newest": newest, "oldest": newest}, 80000, 100000) == is_due
 

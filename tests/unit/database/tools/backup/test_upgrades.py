@@ -231,7 +231,8 @@ def test_backups_of_both_majors_count_together(world, monkeypatch, keep, backups
 
 
 @pytest.mark.parametrize("last, oldest, is_due", [
-    (restore_test.Result(), 1210, True), (restore_test.Result(900, 900), 1210, True), (restore_test.Result(1215), 1210, False), (restore_test.Result(), 210, False),
+    (restore_test.Result(), 1210, True), (restore_test.Result(900, 900), 1210, True), (restore_test.Result(1215), 1210, False),
+    (restore_test.Result(), 210, False),
 ], ids=["first", "of the old major", "running", "old report"])
 def test_first_backup_after_an_upgrade_is_tested_at_once(last, oldest, is_due):
     assert restore_test.is_due(last, {"oldest": oldest, "newest": oldest}, OWN.verify_every, 1220, STOP) == is_due
