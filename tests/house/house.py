@@ -13,20 +13,16 @@ import sys
 
 import codes
 import cpp
+import listing
 import plan
 import sharing
 
 
 def files(root, *suffixes):
     """Yields (path, text) of all files that are or can be committed. Without suffixes, of every type."""
-    listed = subprocess.run(["git", "-C", root, "ls-files", "-co", "--exclude-standard", "-z"], capture_output=True, text=True)
-    if listed.returncode == 0:
-        names = [name for name in listed.stdout.split("\0") if name]
-    else:  # not a git repository
-        names = [str(path.relative_to(root)) for path in root.rglob("*") if path.relative_to(root).parts[0] not in ("build", ".git", "node_modules")]
-    for name in sorted(set(names)):
+    for name in listing.names(root):
         path = root / name
-        if path.is_file() and (not suffixes or path.suffix in suffixes):
+        if not suffixes or path.suffix in suffixes:
             try:
                 yield name, path.read_text(encoding="utf-8")
             except UnicodeDecodeError:

@@ -12,17 +12,12 @@ from collections.abc import Iterable
 
 import yaml
 
+from house import listing
 from runner.catalogue import Test
 
 IMPORT = re.compile(r"^ *(?:from ([\w.]+) import|import ([\w.]+))", re.M)
 # The tiers `update`, `postgres` and `checked` import from there, too.
 SHARED_HELPERS = "tests/containers"
-
-
-def tracked_files() -> list[str]:
-    """With the new files that git does not track yet, but without ignored and deleted ones."""
-    listed = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], text=True)
-    return sorted(name for name in set(listed.split("\0")) if os.path.isfile(name))
 
 
 @functools.cache
@@ -59,7 +54,7 @@ class Subjects:
     def __init__(self) -> None:
         listed = yaml.safe_load(pathlib.Path("tests/subjects.yml").read_text())
         self.by_name = {name: Subject(**fields) for name, fields in listed.items()}
-        self.files = frozenset(tracked_files())
+        self.files = frozenset(listing.names(pathlib.Path()))
         self._code_of = {name: self._files(subject.code) for name, subject in self.by_name.items()}
         self._used_by = {name: self._files(subject.uses) for name, subject in self.by_name.items()}
         self.common = self.files.difference(*self._code_of.values())

@@ -52,7 +52,8 @@ class Project:
     def __init__(self, repository):
         self.write = repository.write
         shutil.copytree(ROOT / "tests/runner", "tests/runner")
-        for name in ("tests/run", "CMakePresets.json", ".gitignore"):
+        pathlib.Path("tests/house").mkdir()
+        for name in ("tests/run", "tests/house/listing.py", "CMakePresets.json", ".gitignore"):
             shutil.copy(ROOT / name, name)
         script = pathlib.Path("tests/run").read_text()
         for old, new in (("step packages install_missing", "true"), ("needs_image=yes", "true"), ("sudo=sudo", "true")):
