@@ -22,23 +22,14 @@ jobs:
       - name: Check that the tag names the version of the source
         run: grep -F "project(fluxpg VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
 
-      # The scripts need Debian, and the package must be built on Debian 12 to install on 12 and 13.
-      # The container runs its own Docker engine, which needs the privileges and a volume.
+      # The package must be built on Debian 12 to install on 12 and 13.
       - name: Test and build
         run: |
-          docker run --rm --privileged --init --volume /var/lib/docker --volume "$PWD:/source" --workdir /source --env CI=true \
-            debian:bookworm bash -euc '
-              # With cgroup v2, the inner engine can only limit containers if no process stays in the top group.
-              mkdir /sys/fs/cgroup/init
-              xargs -rn1 < /sys/fs/cgroup/cgroup.procs > /sys/fs/cgroup/init/cgroup.procs || true
-              sed "s/^/+/; s/ / +/g" /sys/fs/cgroup/cgroup.controllers > /sys/fs/cgroup/cgroup.subtree_control
-              apt-get update -qq
-              apt-get install -y -qq git procps
-              git config --global --add safe.directory /source
-              docker/engine
-              .ci/run
-              docker/release
-              FLUXPG_RELEASE=build/release tests/run containers -k test_release'
+          tests/in-container --on debian:bookworm bash -euc '
+            docker/engine
+            .ci/run
+            docker/release
+            FLUXPG_RELEASE=build/release tests/run containers -k test_release'
 
       - name: Publish the images
         env:
@@ -46,8 +37,8 @@ jobs:
         run: |
           version=${GITHUB_REF_NAME#v}
           image=ghcr.io/${GITHUB_REPOSITORY,,}:$version  # Flux misreads capital letters
-          docker load --input build/release/*.image.tar.gz
-          docker load --input build/release/*.extensions-image.tar.gz
+          docker load --input build/container/release/*.image.tar.gz
+          docker load --input build/container/release/*.extensions-image.tar.gz
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
           docker tag "fluxpg:$version" "$image"
           docker tag "fluxpg:$version-extensions" "$image-extensions"
@@ -59,5 +50,5 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           manual=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
-          gh release create "$GITHUB_REF_NAME" --verify-tag build/release/* \
+          gh release create "$GITHUB_REF_NAME" --verify-tag build/container/release/* \
             --notes "Read the [changelog]($manual/reference/changelog.md), and [how to update]($manual/tasks/update.md)."

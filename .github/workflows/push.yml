@@ -1,0 +1,22 @@
+# Runs the tests for each push. This workflow has never run. See docs/internals/releasing.md.
+name: push
+
+on:
+  push:
+    branches: ["**"]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0  # the tests build earlier releases
+          persist-credentials: false
+      - run: tests/in-container docker/up
+      - run: tests/in-container .ci/run

@@ -1,0 +1,37 @@
+# Runs the README's commands on what Debian has this week. This workflow has never run. See docs/internals/releasing.md.
+name: weekly
+
+on:
+  schedule:
+    - cron: "17 4 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  readme:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: [bookworm, trixie]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: tests/in-container --on debian:${{ matrix.debian }} docker/up
+      - run: tests/in-container --on debian:${{ matrix.debian }} tests/run
+
+  # docker/up goes on when Debian moves. This job fails then, also if our patches still fit.
+  sources:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: docker/build --build-arg "PG_MAJORS=17 18"
+      - run: docker run --rm fluxpg fluxpg-versions --warnings > warnings
+      - run: "! grep . warnings"
