@@ -5,6 +5,8 @@ ARG BASE=debian:trixie-slim
 # The major of PostgreSQL for new clusters, and all majors that the image carries, separated by blanks or commas.
 ARG PG_MAJOR=17
 ARG PG_MAJORS=${PG_MAJOR}
+# The sources that keep the version of docker/sources/tested, although Debian has a newer one. See docs/internals/sources.md.
+ARG TESTED_SOURCES=
 
 FROM ${BASE} AS tools
 COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
@@ -18,11 +20,14 @@ RUN fetch-postgres-headers newest /headers
 WORKDIR /source
 
 FROM tools AS pool
-# Another PgBouncer than the usual one: see database/pool/README.md.
-ARG PGBOUNCER_SOURCE=
+COPY docker/sources /usr/local/src/sources/
 COPY database/messages.h /usr/local/src/database/
 COPY database/pool /usr/local/src/database/pool/
-RUN /usr/local/src/database/pool/build "$PGBOUNCER_SOURCE"
+ARG TESTED_SOURCES
+# PGBOUNCER_SOURCE=tested is another way to name PgBouncer there.
+ARG PGBOUNCER_SOURCE=
+RUN if [ "$PGBOUNCER_SOURCE" = tested ]; then TESTED_SOURCES=pgbouncer; fi \
+    && TESTED_SOURCES=$TESTED_SOURCES /usr/local/src/database/pool/build
 
 FROM tools AS build
 COPY CMakeLists.txt ./
@@ -48,22 +53,21 @@ ARG PG_MAJOR
 ARG PG_MAJORS
 RUN /divide "$PG_MAJORS" "$PG_MAJOR" /majors
 
+FROM majors AS sources
+COPY docker/image/add-packages docker/majors/unpack-sources /usr/local/sbin/
+COPY docker/sources /usr/local/src/sources/
+ARG TESTED_SOURCES
+RUN xargs -a /majors/compiled unpack-sources /sources
+
 FROM ${BASE} AS compiled
-COPY docker/image/add-packages docker/majors/mirror docker/majors/fetch-source docker/majors/compile-postgres /usr/local/sbin/
+COPY docker/image/add-packages docker/sources/refuse docker/majors/compile-postgres /usr/local/sbin/
 COPY docker/majors/column-versions.patch /usr/local/src/
 COPY --from=majors /majors/compiled /majors
+COPY --from=sources /sources /sources/
+COPY --from=sources /usr/local/share/fluxpg/sources /usr/local/share/fluxpg/sources/
 RUN xargs -r -n 1 -a /majors compile-postgres
 COPY docker/majors/compile-pgvector docker/majors/collect /usr/local/sbin/
 RUN xargs -r -n 1 -a /majors compile-pgvector && mkdir -p /compiled/usr/include && xargs -r -n 1 -a /majors collect /compiled
-
-FROM tools AS module
-COPY --from=compiled /compiled/usr/include /usr/include/
-COPY --from=majors /majors /majors/
-COPY docker/majors/compile-modules /usr/local/sbin/
-COPY base base/
-COPY database database/
-COPY docker/image docker/image/
-RUN compile-modules $(cat /majors/*)
 
 FROM ${BASE} AS runtime
 COPY docker/image/add-packages /usr/local/sbin/
@@ -80,26 +84,47 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
       pgbackrest python3-crc32c jq locales tzdata-legacy \
       libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' '^libevent-[0-9.]+-[0-9t]+$' \
     && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8
-# Another Patroni than the tested one: see database/patroni/README.md.
+# For the files of the first set-up.
+RUN add-packages xz-utils zstd
+COPY docker/sources /usr/local/src/sources/
+ARG TESTED_SOURCES
+# The address of another package of Patroni. "debian" means the same as none.
 ARG PATRONI_DEB=
-COPY database/patroni/choose database/patroni/tested /usr/local/src/patroni/
-RUN /usr/local/src/patroni/choose "$PATRONI_DEB" && rm -f /etc/patroni/dcs.yml
+RUN install -m 755 /usr/local/src/sources/fluxpg-versions /usr/local/bin/ \
+    && /usr/local/src/sources/install patroni "${PATRONI_DEB#debian}" && rm -f /etc/patroni/dcs.yml \
+    && { echo supervisor; sed 's/^/postgresql-/' /usr/local/src/packaged-majors; } | xargs -n 1 /usr/local/src/sources/install
 # More Debian packages, separated by blanks or commas, such as "postgresql-17-postgis-3 postgresql-17-cron".
 ARG EXTRA_PACKAGES=
 RUN echo "$EXTRA_PACKAGES" | tr , ' ' | xargs -r add-packages
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/supervisord.patch /usr/local/src/
-RUN patch --batch --forward --fuzz=0 --no-backup-if-mismatch -d /usr/lib/python3/dist-packages -p1 < /usr/local/src/supervisord.patch
-# For the files of the first set-up.
-RUN add-packages xz-utils zstd
+RUN patch --batch --forward --fuzz=0 --no-backup-if-mismatch -d /usr/lib/python3/dist-packages -p1 < /usr/local/src/supervisord.patch \
+    || /usr/local/src/sources/refuse supervisor "supervisord.patch does not apply"
 ENV LANG=C.UTF-8 PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]
 EXPOSE 5432 5433 5434 6432 8008 2379 2380 7946
 HEALTHCHECK --interval=10s --timeout=5s --start-period=2m CMD ["/usr/local/bin/healthy"]
 CMD ["/usr/local/bin/entrypoint"]
 
+FROM tools AS module
+# A server that is not Debian's present package brings its headers along.
+COPY --from=compiled /compiled/usr/include /usr/include/
+COPY --from=runtime /usr/include /usr/include/
+COPY --from=sources /usr/local/share/fluxpg/sources /usr/local/share/fluxpg/sources/
+COPY --from=runtime /usr/local/share/fluxpg/sources /usr/local/share/fluxpg/sources/
+COPY --from=majors /majors /majors/
+COPY docker/majors/compile-modules docker/sources/refuse /usr/local/sbin/
+COPY base base/
+COPY database database/
+COPY docker/image docker/image/
+RUN compile-modules $(cat /majors/*)
+
 FROM runtime AS files
 COPY --from=compiled /compiled/ /
+COPY --from=sources /usr/local/share/fluxpg /usr/local/share/fluxpg/
+COPY --from=pool /usr/local/share/fluxpg /usr/local/share/fluxpg/
+COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
+COPY --from=pool /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
 # The owner of a database may create pgvector in it, as each restore of its dump does.
 RUN sed -i -e '$a trusted = true' -e '/^trusted/d' /usr/share/postgresql/*/extension/vector.control
 COPY --from=module /image/ /
@@ -114,11 +139,14 @@ RUN /usr/local/src/patroni/install /tests
 COPY --from=module /source/database/extension/check-headers /
 COPY --from=module /versions /versions/
 RUN ls /versions | xargs -I {} /check-headers /usr/lib/postgresql/{}/bin/postgres /versions/{}
+COPY tests/reliances /module-tests/reliances/
+COPY tests/containers/wire.py /module-tests/containers/
+RUN /usr/local/src/sources/check-module /module-tests/reliances/run
 
 FROM files AS database
 COPY --from=checks /versions /usr/local/src/module/
-COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
-COPY --from=pool /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
+# fluxpgd shows each line as a warning.
+RUN fluxpg-versions --lacking > /usr/local/share/fluxpg/missing-fixes
 
 FROM database
 COPY --from=build /programs/ /usr/local/bin/

@@ -266,7 +266,17 @@ module:
     - postgres
     - harness/Harness.RowsAreLostWithoutTheModule
 
-# docker/majors is no subject's code, because each image is built with it.
+# docker/majors and docker/sources are no subject's code, because each image is built with them.
+sources:
+  uses: [database/patroni, database/pool, docker/build, docker/up, supervisor/daemon/observe/missing_fixes.cpp, "!*.md"]
+  tests: [containers/building/test_sources.py, containers/building/test_debian_moves.py]
+
+reliances:
+  code: [tests/reliances]
+  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/wire.py,
+         docs/internals/postgres-internals.md]
+  tests: [containers/building/test_reliances.py]
+
 postgres-18:
   uses: [database/extension, database/patroni, database/proxy, database/tools, supervisor/core/postgres, supervisor/daemon, "!*.md"]
   tests: [containers/healing/test_image_of_18.py, containers/ports/test_ports_of_18.py, harness/Harness.On18.*]

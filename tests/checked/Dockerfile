@@ -15,12 +15,9 @@ FROM ${MODULE} AS module
 FROM ${TOOLS} AS server
 ARG PG_MAJOR
 ARG VERSION
-COPY docker/majors/fetch-source docker/majors/mirror /usr/local/sbin/
-RUN sed -i 's/^Types: deb$/Types: deb deb-src/' /etc/apt/sources.list.d/*.sources 2> /dev/null || sed -i 'p; s/^deb /deb-src /' /etc/apt/sources.list
-RUN add-packages bison bzip2 dpkg-dev flex libicu-dev liblz4-dev libxml2-dev libzstd-dev zlib1g-dev \
-    && apt-get update -qq -o Acquire::Languages=none && mkdir /server && cd /server \
-    && source=postgresql-${PG_MAJOR}=${VERSION%+b*} \
-    && { apt-get source -qq -o APT::Sandbox::User=root $source || fetch-source $source /server/postgresql-next; } && cd postgresql-*/ \
+COPY docker/sources /usr/local/src/sources/
+RUN add-packages bison bzip2 flex libicu-dev liblz4-dev libxml2-dev libzstd-dev zlib1g-dev \
+    && /usr/local/src/sources/unpack postgresql-${PG_MAJOR} /server ${VERSION%+b*} && cd /server \
     && sed -i '/^RollbackAndReleaseCurrentSubTransaction/,/^}/s/== TBLOCK_STARTED);/== TBLOCK_END || s->blockState &/' \
       src/backend/access/transam/xact.c \
     && ./configure --quiet --enable-cassert --with-openssl --with-libxml --with-lz4 --with-zstd --without-readline \

@@ -61,28 +61,15 @@ def test_patronis_own_tests_fail_only_as_listed(image, tmp_path):
 def test_build_names_the_patch_that_does_not_apply(image):
     change = "sed -i 's/random.shuffle(machines)/pass/' /usr/lib/python3/dist-packages/patroni/dcs/etcd.py"
     done = in_image(image, f"{change}; {SOURCE}/install", without=PATCHES)
-    assert done.returncode == 1 and "02-etcd.patch does not apply" in done.stderr and "README.md" in done.stderr
+    assert done.returncode == 1 and "02-etcd.patch does not apply" in done.stderr
 
 
 @pytest.mark.parametrize("needed_patch", ["kept", "deleted"])
 def test_build_tests_another_version(image, needed_patch):
-    script = f"""cd {SOURCE}; sed -i 's/^version=.*/version=another/' tested
+    script = f"""cd {SOURCE}; sed -i 's/^tested .*/tested another/' /usr/local/share/fluxpg/sources/patroni
                  find tests -name 'test_*' ! -name test_lagging_standby.py -delete
                  [ {needed_patch} = kept ] || rm patches/0[89]* patches/[12]*
                  ./install; ./install {SOURCE}/tests"""
     done = in_image(image, script, without=PATCHES)
     assert "Ran 1 test" in done.stderr
     assert (done.returncode, "the test above fails" in done.stderr) == ((0, False) if needed_patch == "kept" else (1, True))
-
-
-@pytest.mark.parametrize("checksum, wanted, installed", [("right", "", "1"), ("wrong", "", None), ("wrong", "file:/tmp/p.deb", "1"),
-                                                         ("right", "debian", "4")])
-def test_build_takes_the_tested_version(image, checksum, wanted, installed):
-    """Debian has moved on from the tested version 1."""
-    script = f"""cd /tmp; mkdir -p p/DEBIAN
-                 printf 'Package: patroni\\nVersion: 1\\nArchitecture: all\\nMaintainer: -\\nDescription: -\\n' > p/DEBIAN/control
-                 dpkg-deb -b p; cp p.deb right; echo > wrong
-                 echo "version=1 url=file:/tmp/p.deb sha256=$(sha256sum < {checksum} | cut -c-64)" > {SOURCE}/tested
-                 {SOURCE}/choose {wanted}; dpkg-query -W -f 'has ${{Version}}' patroni"""
-    done = in_image(image, script)
-    assert f"has {installed}" in done.stdout if installed else done.returncode == 1 and "does not give the tested" in done.stderr, done

@@ -31,7 +31,7 @@ def suites(image, tmp_path_factory):
     """The folder with the suites. Clients and servers all need it, because the tests read and write files on both sides."""
     folder = tmp_path_factory.mktemp("suites")
     run("docker", "run", "--rm", "--no-healthcheck", f"--volume={folder}:/suites", f"--volume={ROOT}/base/cmake:/cmake:ro",
-        f"--volume={ROOT}/docker/majors:/majors:ro", f"--volume={ROOT}/tests/postgres/fetch-suites:/fetch-suites:ro",
+        f"--volume={ROOT}/tests/postgres/fetch-suites:/fetch-suites:ro",
         image, "/fetch-suites", timeout=1200)
     return folder
 

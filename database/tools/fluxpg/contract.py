@@ -92,6 +92,7 @@ HAPROXY_FOLDER = "/etc/haproxy"
 HAPROXY_SERVERS = f"{HAPROXY_FOLDER}/servers.cfg"
 SUPERVISOR_CONFIG = "/etc/supervisor/supervisord.conf"
 LOGS = "/var/log/supervisor"
+MISSING_FIXES = "/usr/local/share/fluxpg/missing-fixes"  # a sentence on each line
 
 SUPERVISOR_SOCKET = "/run/supervisor.sock"
 DAEMON_RUN = "/run/fluxpg"

@@ -297,6 +297,9 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"no-alerts", "Correct ALERT_WEBHOOK, and run `fluxpgctl alert test`."},
     // The node cannot listen on its port for metrics.
     {"no-metrics", "Choose another METRICS_PORT."},
+    // That node's image has an [older version](../tasks/update.md#when-debian-changes) of a program
+    // than Debian had at the time of the build.
+    {"image-lacks-fixes", "Build the image from a newer release of fluxpg."},
 };
 
 // A code that is not in the list does not compile.

@@ -60,8 +60,8 @@ class Service {
 // The first line of each one's source says what it does.
 using MakeService = std::unique_ptr<Service>(const Surroundings&);
 MakeService make_alerts, make_capture, make_creation, make_events, make_import_watch, make_logs,
-    make_metrics, make_own_certificate, make_placement, make_planned_changes, make_reach,
-    make_read_shares, make_routing, make_setup_watch, make_tools, make_upgrade;
+    make_metrics, make_missing_fixes, make_own_certificate, make_placement, make_planned_changes,
+    make_reach, make_read_shares, make_routing, make_setup_watch, make_tools, make_upgrade;
 namespace health {
 MakeService make_core_sharing, make_diagnosis, make_dumps, make_vitals, make_wear;
 }  // namespace health

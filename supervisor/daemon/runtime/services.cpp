@@ -49,6 +49,7 @@ void Services::start() {
   services_.push_back(make_events(surroundings_));
   services_.push_back(make_alerts(surroundings_));
   services_.push_back(make_metrics(surroundings_));
+  services_.push_back(make_missing_fixes(surroundings_));
   services_.push_back(make_reach(surroundings_));
   if (!surroundings_.context.settings.patroni_manage)
     return;

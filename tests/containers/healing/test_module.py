@@ -55,9 +55,9 @@ def test_pg_ctl_gives_the_module_only_to_the_server_of_the_node(make_cluster):
 @pytest.mark.alone
 def test_build_refuses_the_headers_of_another_package():
     copy = "COPY database database/"
-    other = "RUN sed -i '/define PG_VERSION /s/)/+b9)/' /headers/pg_config.h"
+    other = "RUN sed -i '/define PG_VERSION /s/(Debian/(Stale/' /headers/pg_config.h"
     stale = (ROOT / "docker/Dockerfile").read_text().replace(copy, f"{other}\n{copy}")
-    with pytest.raises(CommandFailed, match=r"headers of PostgreSQL .*\+b9.*--no-cache"):
+    with pytest.raises(CommandFailed, match=r"headers of PostgreSQL .*Stale.*--no-cache"):
         run("docker", "build", "--force-rm", "-f", "-", ".", input=stale, cwd=ROOT, timeout=3600)
 
 
