@@ -72,7 +72,8 @@ services:
     build:
       context: .
       dockerfile: docker/Dockerfile
-      args: {PG_MAJOR: "${PG_MAJOR:-17}", PG_MAJORS: "${PG_MAJORS:-}", EXTRA_PACKAGES: "${EXTRA_PACKAGES:-}"}
+      args: {PG_MAJOR: "${PG_MAJOR:-17}", PG_MAJORS: "${PG_MAJORS:-}", EXTRA_PACKAGES: "${EXTRA_PACKAGES:-}",
+             TESTED_SOURCES: "${TESTED_SOURCES:-}"}
     labels: *labels
     user: nobody
     restart: unless-stopped

@@ -482,6 +482,7 @@ deployment:
     - supervisor/cli/init
   tests:
     - containers/test_quick_start.py
+    - containers/manual/test_plain_compose.py
     - containers/manual/test_short_tasks.py::test_manual_gets_*
     - containers/manual/test_short_tasks.py::test_manual_changes_*
     - containers/manual/test_on_flux.py
