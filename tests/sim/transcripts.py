@@ -8,6 +8,7 @@ import difflib
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import sys
 import textwrap
@@ -37,7 +38,7 @@ def names_of_ids(trace):
 
 def transcript(command):
     replay, shown = command.split("|", 1)
-    trace = output(replay.replace("build/bin", f"{BUILD}/bin", 1))
+    trace = output(replay.replace("build/bin", shlex.quote(f"{BUILD}/bin"), 1))
     text = re.sub(r" --peer-urls=\S+", "", output(shown, trace))
     for identity, name in names_of_ids(trace).items():
         text = text.replace(identity, name)

@@ -8,6 +8,7 @@ from waiting import run
 TESTED = {"1-2": "Fixes CVE-2020-1."}
 NEWER = {"1-4": "Fixes CVE-2027-22 and\n    CVE-2027-23.", "1-3": "Fixes CVE-2027-21.", **TESTED}
 LACKS = "the image has thing 1-2, which lacks the fixes of Debian's 1-4: CVE-2027-21, CVE-2027-22, CVE-2027-23"
+NOT_FOUND = "the image has thing 1-2, which may lack fixes, because the build has not found it at Debian"
 SET_UP = """rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* /usr/local/share/fluxpg/*/*
 cp /archive/stand-in.list /etc/apt/sources.list.d
 cp -r /sources /tmp; cp /archive/tested /tmp/sources; PATH=/tmp/sources:$PATH"""
@@ -54,7 +55,14 @@ def test_older_source_is_not_taken(archive, play):
 @pytest.mark.parametrize("suite", ["own", "gone"])
 def test_source_that_debian_has_dropped_still_builds(archive, play, suite):
     tested = archive.entry("thing", "1-2", archive.source("thing", TESTED, offered=False), suite)
-    assert_image_has(play(tested, UNPACK), "1-2", "the image has thing 1-2, which may lack fixes, because Debian no longer offers it")
+    assert_image_has(play(tested, UNPACK), "1-2", NOT_FOUND)
+
+
+def test_unreachable_list_stops_the_build(archive, play):
+    """It could have a security update."""
+    tested = archive.entry("thing", "1-2", archive.source("thing", TESTED))
+    done = play(tested, f"echo 'deb http://127.0.0.1:1/security trixie-security main' > /etc/apt/sources.list; {UNPACK}")
+    assert done.returncode == 1 and "lists of sources cannot be downloaded" in done.stderr
 
 
 @pytest.mark.parametrize("form, script", [("source", UNPACK), ("package", INSTALL)], ids=["source", "package"])

@@ -27,7 +27,7 @@ struct Ran {
 
 Ran run(const std::string& arguments) {
   Ran ran;
-  std::FILE* pipe = ::popen((built_program("fluxpgctl") + " " + arguments + " 2>&1").c_str(), "r");
+  std::FILE* pipe = ::popen(("'" + built_program("fluxpgctl") + "' " + arguments + " 2>&1").c_str(), "r");
   if (pipe == nullptr) return ran;
   std::array<char, 4096> buffer;
   for (std::size_t n = 0; (n = std::fread(buffer.data(), 1, buffer.size(), pipe)) > 0;) ran.output.append(buffer.data(), n);
