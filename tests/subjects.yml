@@ -273,8 +273,7 @@ sources:
 
 reliances:
   code: [tests/reliances]
-  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/wire.py,
-         docs/internals/postgres-internals.md]
+  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/wire.py, "!*.md"]
   tests: [containers/building/test_reliances.py]
 
 postgres-18:
@@ -622,6 +621,9 @@ transcripts:
 excuses:
   code: [docs/internals/simulator.md]
   tests: [sim/Sim.ExcusesAreCountedAndDocumented]
+internals/postgres-internals:
+  code: [docs/internals/postgres-internals.md]
+  tests: [containers/building/test_reliances.py::test_each_reliance_*]
 moved-pages:
   code: [docs/alerts.md, docs/backups.md, docs/connecting.md, docs/getting-started.md, docs/importing.md]
   tests: [containers/manual/test_reader.py]
