@@ -1,4 +1,4 @@
-"""Which version of a source the build takes, and what it says about it. The containers have no network."""
+"""Which version of a source the build takes, and what it says about it."""
 import pytest
 
 from cluster import ROOT
@@ -97,3 +97,15 @@ def test_own_package_replaces_debians(archive, play):
     own, = archive.package("thing", {"2-1": "Own."}, offered=False)
     script = INSTALL.replace("install thing", f"install thing file:/archive/{own.name}")
     assert_image_has(play("thing 1-2 own\n", script), "2-1", untested="thing")
+
+
+def test_tested_postgresql_replaces_a_newer_one(image):
+    """With the real list and the mirror. dpkg is made to believe that Debian's server is newer."""
+    script = """sed -i '/^Package: postgresql-17$/,/^$/s/^Version: .*/Version: 17.99-1/' /var/lib/dpkg/status
+        TESTED_SOURCES=postgresql-17 /usr/local/src/sources/install postgresql-17 >&2
+        dpkg-query -W -f '${Version}\\n' postgresql-17; fluxpg-versions --lacking; apt-mark showhold
+        grep 'define PG_VERSION ' /usr/include/postgresql/17/server/pg_config.h"""
+    done = run("docker", "run", "--rm", "--no-healthcheck", image, "sh", "-ec", script, timeout=900)
+    version, lacking, *held, headers = done.stdout.splitlines()
+    assert f"\npostgresql-17 {version} " in (ROOT / "docker/sources/tested").read_text() and version in headers
+    assert lacking.endswith("which lacks the fixes of Debian's 17.99-1") and held == ["postgresql-17", "postgresql-client-17"]

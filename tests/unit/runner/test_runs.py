@@ -159,3 +159,25 @@ set_tests_properties("{WITH_ADDRESS}" PROPERTIES LABELS bench)"""})
     project.run("due", "bench")
     assert "bench/All/Config.Follows/New\n" in project.output
     assert project.run("bench")[1] == "1 passed, 0 failed, 0 skipped"
+
+
+def test_unpacked_archive_is_tested_and_remembered(project):
+    shutil.rmtree(".git")
+    assert project.run(*RESUME) == (ALL, "6 passed, 0 failed, 0 skipped")
+    project.write({"other": "changed", "build/ignored": ""})
+    assert project.run(*RESUME)[0] == ALL[3:]
+
+
+def test_clone_of_another_user_is_tested(project, monkeypatch):
+    monkeypatch.setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1")  # git's own switch, which needs no root
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", "/dev/null")
+    monkeypatch.setenv("GIT_CONFIG_NOSYSTEM", "1")
+    assert subprocess.run(["git", "status"], capture_output=True).returncode == 128
+    assert project.run(*RESUME) == (ALL, "6 passed, 0 failed, 0 skipped")
+
+
+def test_other_system_is_told_the_command_for_a_container(project, tmp_path):
+    for tool in ("bash", "date", "dirname", "id"):
+        (tmp_path / tool).symlink_to(shutil.which(tool))
+    done = subprocess.run(["tests/run", "fuzz", "-k", "a b"], env={"PATH": tmp_path}, capture_output=True, text=True)
+    assert done.returncode == 1 and done.stderr.endswith("\n  tests/in-container tests/run fuzz -k a\\ b\n")
