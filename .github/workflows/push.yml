@@ -18,5 +18,5 @@ jobs:
         with:
           fetch-depth: 0  # the tests build earlier releases
           persist-credentials: false
-      - run: tests/in-container docker/up
-      - run: tests/in-container .ci/run
+      - run: tests/in-container --privileged docker/up
+      - run: tests/in-container --privileged .ci/run

@@ -25,7 +25,7 @@ jobs:
       # The package must be built on Debian 12 to install on 12 and 13.
       - name: Test and build
         run: |
-          tests/in-container --on debian:bookworm bash -euc '
+          tests/in-container --on debian:bookworm --privileged bash -euc '
             docker/engine
             .ci/run
             docker/release

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: tests/in-container --on debian:${{ matrix.debian }} docker/up
+      - run: tests/in-container --on debian:${{ matrix.debian }} --privileged docker/up
       - run: tests/in-container --on debian:${{ matrix.debian }} tests/run
 
   # docker/up goes on when Debian moves. This job fails then, also if our patches still fit.
