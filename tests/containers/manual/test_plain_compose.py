@@ -74,16 +74,20 @@ def fail_over():
 
 
 def scale(terminal, node):
-    def is_known():
-        return "198-18-0-14" in terminal.type(PATRONI_MEMBERS.format(node)), terminal.type(ETCD_MEMBERS.format(node)).count(", started, ")
+    def in_patroni():
+        return terminal.type(PATRONI_MEMBERS.format(node))
 
-    list_hosts(range(11, 15))
+    def in_etcd():
+        return set(re.findall(r"^(\w+), ", terminal.type(ETCD_MEMBERS.format(node)), re.M))
+
+    list_hosts([11, 12, 13, 14])
     terminal.type("docker-compose --profile scale up -d postgres-cluster-4")
-    assert_in_time("the others know the new node", lambda: is_known() == (True, 4))
-    wait_until("it streams", lambda: terminal.type(PATRONI_MEMBERS.format(node)).count("streaming") == 3)
-    terminal.type(f"docker stop {terminal.service('postgres-cluster-4')}")
-    list_hosts(range(11, 14))
-    assert_in_time("the stopped node is cleaned up", lambda: is_known() == (False, 3))
+    assert_in_time("the others know the new node", lambda: "198-18-0-14" in in_patroni())
+    wait_until("it streams", lambda: in_patroni().count("streaming") == 3)
+    voters = in_etcd()
+    terminal.type(f"docker stop {terminal.service('postgres-cluster-3')}")
+    list_hosts([11, 12, 14])
+    assert_in_time("the stopped voter is cleaned up", lambda: len(voters - in_etcd()) == 1 and "198-18-0-13" not in in_patroni())
 
 
 @pytest.mark.alone
