@@ -52,6 +52,12 @@ def test_older_source_is_not_taken(archive, play):
     assert_image_has(play(archive.entry("thing", "1-2", archive.source("thing", TESTED, offered=False)), UNPACK), "1-2")
 
 
+def test_older_package_is_named_as_lacking_fixes(archive, play):
+    archive.package("thing", {"1-1": "Old."})
+    lacking = "the image has thing 1-1 from an outdated mirror, which lacks the fixes of 1-2"
+    assert_image_has(play("thing 1-2 own\n", INSTALL), "1-1", lacking, "thing")
+
+
 @pytest.mark.parametrize("suite", ["own", "gone"])
 def test_source_that_debian_has_dropped_still_builds(archive, play, suite):
     tested = archive.entry("thing", "1-2", archive.source("thing", TESTED, offered=False), suite)
