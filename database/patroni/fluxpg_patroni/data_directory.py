@@ -47,6 +47,36 @@ def mark_as_new(path: str) -> None:
             os.fsync(file.fileno())
 
 
+def create(postgresql: Any, initdb: list[str], **options: Any) -> bool:
+    """Runs initdb in `.new`, which then marks the database as incomplete until end_creation()."""
+    unfinished = os.path.join(postgresql.data_dir, UNFINISHED)
+    if postgresql.cancellable.call([*initdb, unfinished], **options) != 0:
+        return False
+    mark_as_new(unfinished)
+    for name in os.listdir(unfinished):
+        os.rename(os.path.join(unfinished, name), os.path.join(postgresql.data_dir, name))
+    return True
+
+
+def end_creation(postgresql: Any) -> None:
+    postgresql._sysid = ""  # so that Patroni reads it anew
+    if os.path.exists(os.path.join(postgresql.data_dir, UNFINISHED)):
+        mark_finished(postgresql.data_dir)
+
+
+def creation_was_interrupted(postgresql: Any, cluster_has_database: bool) -> bool:
+    """True if the data is of no use. pg_basebackup copies pg_control late, and renames backup_manifest.tmp last."""
+    there = {name for name in ("base", "pg_wal", "backup_label", "backup_manifest.tmp", UNFINISHED)
+             if os.path.exists(os.path.join(postgresql.data_dir, name))}
+    lacks_manifest = there >= {"backup_label", "backup_manifest.tmp"}
+    lacks_control_file = not postgresql.pg_control_exists() and bool(there & {"base", "pg_wal"})
+    return (cluster_has_database and (lacks_manifest or lacks_control_file)) or UNFINISHED in there
+
+
+def is_copy_that_never_ran(path: str) -> bool:
+    return os.path.exists(os.path.join(path, "backup_label"))
+
+
 def clone_target(path: str) -> str:
     """pg_basebackup needs an empty directory. It must refuse one that still has a database, because `.new` would mark that for deletion."""
     return os.path.join(path, UNFINISHED) if has_kept_entries(path) and not database_entries(path) else path

@@ -165,10 +165,8 @@ def wait_for_leader(dcs: Any) -> None:
         time.sleep(0.02)
 
 
-def wait_until_detached(postgresql: Any, query: Callable[[str], Any]) -> None:
-    end = time.monotonic() + 0.5
-    while postgresql.role == "replica" and postgresql.may_receive(query) and time.monotonic() < end:
-        time.sleep(0.02)
+def wake_after(ha: Any, seconds: float) -> None:
+    threading.Timer(seconds, ha.wakeup).start()
 
 
 @contextlib.contextmanager

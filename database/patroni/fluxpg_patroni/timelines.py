@@ -19,6 +19,11 @@ def ancestors(history: Path) -> dict[int, int]:
     return {fork.parent: fork.lsn for fork in forks_in(history.read_text(errors="replace"), strict=True)}
 
 
+def of_checkpoint(postgresql: Any) -> int:
+    (timeline,), = postgresql.query("SELECT timeline_id FROM pg_catalog.pg_control_checkpoint()")
+    return int(timeline)
+
+
 def next_number(wal_dir: str, taken: int) -> int:
     return max(taken, 1, *histories(wal_dir)) + 1
 

@@ -9,9 +9,11 @@ import subprocess
 import sys
 import threading
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, Callable, NamedTuple
 
 from fluxpg.common.wal import parse_lsn
+from patroni import psycopg
+from patroni.exceptions import PostgresConnectionException
 
 from . import timelines
 
@@ -44,6 +46,16 @@ class WalEnd:
         self._lock = threading.Lock()
         self._started = ""
         self._verified: dict[int, int] = {}  # for each timeline, so that a long backlog is read only once after a start
+
+    def ask(self, postgresql: Any, query: Callable[[str], Any], timeline: int | None) -> Position | None:
+        """Returns None if the end is unknown. `timeline` is the one that the standby replays."""
+        try:
+            standby = Standby(*query(QUERY)[0])
+        except (psycopg.Error, PostgresConnectionException) as error:
+            logger.warning("PostgreSQL does not tell its position: %s", error)
+            return None
+        standby = standby._replace(timeline=max(standby.timeline, timeline or 0))
+        return self.find(postgresql.pgcommand("pg_waldump"), postgresql.wal_dir, standby)
 
     def find(self, pg_waldump: str, wal_dir: str, standby: Standby) -> Position | None:
         """Returns None if the WAL cannot be read."""

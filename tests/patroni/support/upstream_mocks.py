@@ -1,7 +1,7 @@
 """A pytest plugin for Patroni's own tests. It gives their mocks what our patches need.
 
 It replaces these functions of ours, so that suite does not exercise them:
-- Postgresql.checkpoint_timeline and Postgresql.position_on_disk, and with it wal_end: the mocks have no WAL.
+- timelines.of_checkpoint and all of wal_end: the mocks have no WAL.
 - election.unless_decided and election.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
 - All of last_settings: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of server messages: some tests replace `open`.
@@ -14,7 +14,8 @@ from unittest.mock import Mock
 
 import psycopg2.extensions
 import pytest
-from fluxpg_patroni import election, last_settings, planned_stop, server_messages, wal_end
+from fluxpg.contract import UNFINISHED
+from fluxpg_patroni import election, last_settings, planned_stop, server_messages, timelines, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
 from patroni.ha import Ha
 
@@ -25,7 +26,7 @@ INITDB, ACQUIRE_LOCK = Postgresql.initdb, Ha.acquire_lock
 
 def initdb(postgresql, *args, **kwargs):
     """The mock of the program makes no folder."""
-    os.makedirs(postgresql._new, exist_ok=True)
+    os.makedirs(os.path.join(postgresql.data_dir, UNFINISHED), exist_ok=True)
     return INITDB(postgresql, *args, **kwargs)
 
 
@@ -42,14 +43,18 @@ def acquire_lock(ha):
     return taken
 
 
+def position_on_disk(_, postgresql, query, timeline):
+    return wal_end.Position(timeline or 0, postgresql.last_operation())
+
+
 @pytest.fixture(autouse=True)
 def complete_mocks(monkeypatch):
     monkeypatch.setattr(MockPostmaster, "children", Mock(return_value=[]), raising=False)
     monkeypatch.setattr(psycopg2.extensions, "encrypt_password", lambda password, *_: password)
     monkeypatch.setattr(Ha, "acquire_lock", acquire_lock)
     monkeypatch.setattr(Postgresql, "initdb", initdb)
-    monkeypatch.setattr(Postgresql, "checkpoint_timeline", lambda self: self.get_replica_timeline())
-    monkeypatch.setattr(Postgresql, "position_on_disk", lambda self, _, timeline: wal_end.Position(timeline or 0, self.last_operation()))
+    monkeypatch.setattr(timelines, "of_checkpoint", lambda postgresql: postgresql.get_replica_timeline())
+    monkeypatch.setattr(wal_end.WalEnd, "ask", position_on_disk)
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
     monkeypatch.setattr(planned_stop, "limit_sessions", Mock())
