@@ -45,6 +45,7 @@ static const struct {
      LOST "so this connection ends (server conn crashed?)"},
     {"bouncer config error", CONNECTION_FAILURE,
      "the pool could not look up this role at the primary (bouncer config error)"},
+    {"login rejected", "28000", "login rejected"},
     {"server shutting down", "57P01", "this node's pool stops (server shutting down)"},
     {"no more connections allowed (max_client_conn)", "53300",
      "this node's pool has too many clients: no more connections allowed (max_client_conn)"},

@@ -73,6 +73,12 @@ extern int cf_keep_sessions;
 extern int cf_max_sessions;
 extern char* cf_control_socket;
 
+// Rows of PgBouncer's table of settings.
+#define SESSION_SETTINGS                                         \
+  CF_ABS("control_socket", CF_STR, cf_control_socket, 0, ""),    \
+      CF_ABS("keep_sessions", CF_INT, cf_keep_sessions, 0, "0"), \
+      CF_ABS("max_sessions", CF_INT, cf_max_sessions, 0, "0")
+
 // True if a session may have to be closed. sharing.c then looks at all of them.
 extern bool sessions_are_outdated;
 
