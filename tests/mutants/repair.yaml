@@ -151,6 +151,14 @@
       text: f.restart_is_planned
       becomes: false
 
+- name: primary-waits-for-load
+  what: gives a primary's programs cores of their own only after they may have starved
+  test: supervisor_test OwnCoresTest.NewPrimaryGetsThemAfterTheFailover
+  changes:
+    - file: supervisor/core/postgres/health/own_cores.cpp
+      text: no_standby_.length(now) >= kFailoverIsOver
+      becomes: no_standby_.length(now) >= kFailoverIsOver && !sample
+
 - name: counts-across-a-reset
   what: takes counters that have begun again for traffic
   test: supervisor_test TrafficMeterTest.CountersThatBeginAgainAreNoTraffic

@@ -1,6 +1,6 @@
 """Keeps the sessions of clients off the cores on which the cluster's own programs run, if the container has a quota of processor time.
 
-  share-cores QUOTA    the quota in cores; 0 if there is none
+  share-cores QUOTA    the quota in cores; 0 gives all cores to all programs
 
 Priorities alone are not enough under a quota. Linux stops a container whenever it has used its share, and a core with hundreds of
 stopped processes may then pass over one of them for many seconds, whatever its priority. A core without those does not.

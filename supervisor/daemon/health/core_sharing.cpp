@@ -1,14 +1,16 @@
-// Has the cores divided between the clients and the cluster's programs, whenever the container's
-// quota changes.
+// Has the cores divided between the clients and the cluster's programs, while the container has a
+// quota and these programs need their own.
 //
 // The image's program share-cores does the work, and explains why.
 #include <fluxpg/contract.h>
 
 #include <utility>
 
+#include "supervisor/core/postgres/health/own_cores.hpp"
 #include "supervisor/daemon/health/processors.hpp"
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::daemon::health {
 
@@ -21,12 +23,15 @@ constexpr double kUnknown = -1;
 
 class CoreSharing final : public Service {
  public:
-  explicit CoreSharing(const Context& context) : context_(context) {}
+  explicit CoreSharing(const Surroundings& around)
+      : context_(around.context), server_(around.server) {}
 
   void look(const supervisor::NodeStatus&) override {
+    own_cores_.look(server_.answers() ? std::optional(server_.sample()) : std::nullopt,
+                    context_.now().boot);
     if (!is_in_image_ || runs_ || context_.now().boot < next_try_)
       return;
-    const double quota = processor_quota();
+    const double quota = own_cores_.are_needed() ? processor_quota() : 0;
     if (std::exchange(shared_for_, quota) == quota)
       return;
     runs_ = true;
@@ -48,6 +53,8 @@ class CoreSharing final : public Service {
 
  private:
   const Context& context_;
+  const OwnServer& server_;
+  supervisor::health::OwnCores own_cores_;
   const bool is_in_image_ = is_there(kProgram);
   // An earlier daemon may have divided the cores for a quota that is gone.
   double shared_for_ = is_there(FLUXPG_CORES) ? kUnknown : 0;
@@ -59,7 +66,7 @@ class CoreSharing final : public Service {
 }  // namespace
 
 std::unique_ptr<Service> make_core_sharing(const Surroundings& around) {
-  return std::make_unique<CoreSharing>(around.context);
+  return std::make_unique<CoreSharing>(around);
 }
 
 }  // namespace fluxpg::daemon::health

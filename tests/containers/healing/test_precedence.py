@@ -61,6 +61,27 @@ def test_quota_separates_the_cores_until_it_is_gone(make_cluster):
         wait_until("each has all again", lambda: {cores(node, each) for each in (session, *programs)} == {all_cores})
 
 
+def test_standby_separates_the_cores_only_under_load(make_cluster):
+    cluster = make_cluster(2, env=APP_VARIABLES)
+    primary = cluster.wait_healthy()
+    standby, = cluster.standbys()
+
+    def cores_of_etcd(node):
+        return cores(node, node.exec("supervisorctl", "pid", "etcd").stdout.strip())
+
+    all_cores = cores_of_etcd(standby)
+    for node in (standby, primary):
+        limit_cores(node.container, 0.5)
+    wait_until("the primary has divided them", lambda: cores_of_etcd(primary) != all_cores)
+    time.sleep(3)  # each daemon looks once a second
+    assert cores_of_etcd(standby) == all_cores
+
+    with computing(200, host=standby.address, port=5432, **APP) as sessions:
+        wait_until("the standby has divided them", lambda: cores_of_etcd(standby) != all_cores)
+        cluster.wait_healthy()
+        assert all_still_compute(sessions)
+
+
 def test_busy_primary_stays_until_it_hangs(make_cluster):
     cluster = make_cluster(env={**APP_VARIABLES, "PRIMARY_ON": "off"})
     make_table(cluster)
