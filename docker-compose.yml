@@ -73,7 +73,8 @@ services:
       context: .
       dockerfile: docker/Dockerfile
       args: {PG_MAJOR: "${PG_MAJOR:-17}", PG_MAJORS: "${PG_MAJORS:-}", EXTRA_PACKAGES: "${EXTRA_PACKAGES:-}",
-             TESTED_SOURCES: "${TESTED_SOURCES:-}"}
+             # Unlike docker/up, Compose cannot build again if our patches do not fit a newer version.
+             TESTED_SOURCES: "${TESTED_SOURCES-patroni,pgbouncer,supervisor}"}
     labels: *labels
     user: nobody
     restart: unless-stopped
