@@ -25,18 +25,19 @@ def needs(*commits):
     return pytest.mark.usefixtures() if all(map(is_built, commits)) else pytest.mark.alone
 
 
-def released_image(commit):
-    """Returns fluxpg:COMMIT, and builds it with that commit's own Dockerfile unless it exists."""
-    image = f"fluxpg:{commit}"
+def released_image(tag):
+    """Returns fluxpg:TAG, and builds it with its commit's own Dockerfile unless it exists. COMMIT-18 also has PostgreSQL 18."""
+    image, commit = f"fluxpg:{tag}", tag.removesuffix("-18")
+    majors = [] if tag == commit else ["--build-arg=PG_MAJORS=17 18"]
     with open(__file__) as lock, tempfile.TemporaryDirectory() as source:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not is_built(commit):
+        if not is_built(tag):
             packed = run("git", "-C", ROOT, "archive", "-o", f"{source}/source.tar", commit, check=False)
             assert packed.returncode == 0, f"git cannot read {commit}; a shallow clone needs `git fetch --unshallow`: {packed.stderr}"
             run("tar", "-xf", "source.tar", cwd=source)
             run(ROOT / "docker/engine", timeout=1800)
             run(ROOT / "docker/base-image", timeout=1800)
-            run("docker", "build", "-f", "docker/Dockerfile", "-t", image, ".", cwd=source, timeout=3600)
+            run("docker", "build", "-f", "docker/Dockerfile", "-t", image, *majors, ".", cwd=source, timeout=3600)
     return image
 
 
