@@ -46,7 +46,7 @@ Examples:
                                         MEMBER is a node name, a node id, or a member id as etcdctl prints it
   fluxpgctl matrix                      which nodes hear each other
   fluxpgctl round-trips                 why a page is slow: the statements that this node sent to the primary most often
-  fluxpgctl evictions pause             decide and explain, but remove nobody, until `evictions resume`
+  fluxpgctl evictions pause             remove nobody, and stop the fast failover, until `evictions resume`
   fluxpgctl switchover [NODE]           make a standby the primary; clients of the pool only see a pause
   fluxpgctl restart                     restart PostgreSQL on one node after the other
   fluxpgctl leave                       retire this node for good: hands over, and is removed by the others; exit 0 when it has left
@@ -159,7 +159,7 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("explain", "why a member was or was not removed, or replaced as the primary")
       ->add_option("MEMBER", o.argument)
       ->required();
-  app.add_subcommand("evictions", "hold all evictions, or go on")
+  app.add_subcommand("evictions", "hold all evictions and the fast failover, or go on")
       ->add_option("WHAT", o.argument, "pause or resume")
       ->required()
       ->check(CLI::IsMember({"pause", "resume"}));
