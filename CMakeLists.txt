@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(fluxpg VERSION 0.5.0 LANGUAGES C CXX)
+project(fluxpg VERSION 0.6.0 LANGUAGES C CXX)
 
 option(FLUXPG_TESTS "Build the tests" ON)
 option(FLUXPG_IMAGE "Compile only the programs of the image" OFF)

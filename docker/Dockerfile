@@ -156,4 +156,4 @@ RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbou
 ARG PG_MAJOR
 ENV PG_MAJOR=${PG_MAJOR}
 ARG FLUXPG_COMMIT=
-LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.5.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"
+LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.6.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"

@@ -1,4 +1,4 @@
-# Builds, tests and publishes the images and the package for a tag such as v0.5.0. See docs/internals/releasing.md.
+# Builds, tests and publishes the images and the package for a tag such as v0.6.0. See docs/internals/releasing.md.
 name: release
 
 on:

@@ -1,6 +1,6 @@
 # An application beside a cluster of three nodes, on one machine. The three passwords come from .env.
 x-node: &node
-  image: ${FLUXPG_IMAGE:-fluxpg:0.5.0}
+  image: ${FLUXPG_IMAGE:-fluxpg:0.6.0}
   env_file: .env
   environment:
     APP_NAME: visits

@@ -32,7 +32,7 @@ def test_manual_deploys_on_flux(make_cluster, tmp_path):
     bucket = f"{cluster.env['BACKUP_STORAGE_HOST']}/backups?uri-style=path&storage-verify-tls=n"
     for each in (cluster, *cluster.nodes):
         each.env = {name: value for name, value in each.env.items() if not name.startswith("BACKUP_")}
-    own = {"s3.eu-central-1.amazonaws.com/my-backups": bucket, " fluxpg:0.5.0": f" {cluster.image}"}
+    own = {"s3.eu-central-1.amazonaws.com/my-backups": bucket, " fluxpg:0.6.0": f" {cluster.image}"}
     _, init = blocks("tasks/deploy-on-flux", "1. Make the database's component", own)  # no test pushes to a registry
     reader.here(tmp_path, init, with_docker_in(cluster))
     component = json.loads((tmp_path / "pg.json").read_text())
@@ -117,7 +117,7 @@ def test_manual_moves_from_the_image_of_flux(make_cluster, tmp_path, database, u
         (tmp_path / "old.json").write_text(json.dumps(specification))
         client, server = (component["name"] for component in specification["compose"])
         # Nothing listens at this port in a container itself, so the first and the last host are down.
-        own = {" fluxpg:0.5.0": f" {cluster.image}", "HOST1,HOST2,HOST3": f"127.0.0.1,{source.host},127.0.0.2"}
+        own = {" fluxpg:0.6.0": f" {cluster.image}", "HOST1,HOST2,HOST3": f"127.0.0.1,{source.host},127.0.0.2"}
         shown = {"component n8n": f"component {client}", "n8n": database, "pgcluster": server, "DB_POSTGRESDB_DATABASE": variable}
         if client == "web":
             for_n8n = "In the component n8n, set DB_POSTGRESDB_HOST=pgcluster and DB_POSTGRESDB_PORT=6432."

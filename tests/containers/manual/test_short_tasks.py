@@ -118,7 +118,7 @@ def test_manual_monitors(make_cluster, request, tmp_path):
 
     cluster.args.append(f"--env=FLUX_API_URL={cluster.api}")
     key, = blocks(page, "The reader key", {"...": shlex.quote(node.ctl("reader-key").stdout.strip())})
-    own = {"fluxpg:0.5.0": cluster.image, "db1.example.com": f"{node.address}:37946", "--rm": "-d"}
+    own = {"fluxpg:0.6.0": cluster.image, "db1.example.com": f"{node.address}:37946", "--rm": "-d"}
     for heading, address in (("Prometheus", "127.0.0.1:9187/metrics"), ("The cluster in a browser", "127.0.0.1:8432/state.json")):
         for block in blocks(page, heading, own):
             if block.commands.startswith("fluxpgctl"):  # the image stands in for the package

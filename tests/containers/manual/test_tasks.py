@@ -56,7 +56,7 @@ def test_manual_sets_up_backups_and_gets_rows_back(make_cluster, tmp_path):
     reader.in_node(node, *blocks("tasks/set-up-backups"))
     assert "se/cr+et" not in node.log() + node.ctl("status").stdout
     node.sql(ORDERS, **AS_APP)
-    before = {"10m ago": moment(node), "fluxpg:0.5.0": cluster.image}
+    before = {"10m ago": moment(node), "fluxpg:0.6.0": cluster.image}
 
     node.sql("DELETE FROM orders WHERE id > 300; INSERT INTO orders DEFAULT VALUES", **AS_APP)
     archive(node)
@@ -97,7 +97,7 @@ def test_manual_moves_a_database_in(make_cluster, tmp_path):
     cluster, reader = make_cluster(start=False, env=APP), Reader()
     with source_beside(cluster, 1, "-c wal_level=logical") as source:
         source.sql("BEGIN READ WRITE; ALTER DATABASE shop RESET default_transaction_read_only; COMMIT")
-        own = {"PASSWORD": PASSWORD, "old.example.com:5432": f"{source.host}:{source.port}", "fluxpg:0.5.0": cluster.image}
+        own = {"PASSWORD": PASSWORD, "old.example.com:5432": f"{source.host}:{source.port}", "fluxpg:0.6.0": cluster.image}
         reader.here(tmp_path, *blocks("tasks/move-in", "1. Rehearse", own), with_docker_in(cluster))
         configure(cluster, variables("tasks/move-in", "2. Start a new cluster", own))
         cluster.start()
