@@ -56,7 +56,7 @@ upgrade:
     - database/tools/fluxpg/common
     - database/patroni/fluxpg_patroni/failover_slots.py
     - database/patroni/fluxpg_patroni/planned_stop.py
-  tests: [containers/upgrade]
+  tests: [containers/upgrade, update/test_update_on_18.py]
 
 import:
   code:
@@ -278,7 +278,8 @@ reliances:
 
 postgres-18:
   uses: [database/extension, database/patroni, database/proxy, database/tools, supervisor/core/postgres, supervisor/daemon, "!*.md"]
-  tests: [containers/healing/test_image_of_18.py, containers/ports/test_ports_of_18.py, harness/Harness.On18.*]
+  tests: [containers/healing/test_image_of_18.py, containers/ports/test_ports_of_18.py, harness/Harness.On18.*,
+          update/test_update_on_18.py]
 
 extensions:
   code: [docker/extensions]
@@ -408,6 +409,7 @@ membership:
     - containers/manual/test_on_flux.py::test_smallest_*
     - harness/Harness.*
     - update/test_update.py
+    - update/test_update_on_18.py
     - long
 
 settings:
@@ -619,7 +621,7 @@ transcripts:
   code: [docs/internals/protocols/membership.md]
   tests: [sim/Sim.TranscriptsAreCurrent]
 excuses:
-  code: [docs/internals/simulator.md]
+  code: [simulation/README.md]
   tests: [sim/Sim.ExcusesAreCountedAndDocumented]
 internals/postgres-internals:
   code: [docs/internals/postgres-internals.md]

@@ -1,4 +1,4 @@
-// Every case in which the checker accepts what an invariant forbids. docs/internals/simulator.md
+// Every case in which the checker accepts what an invariant forbids. simulation/README.md
 // has the same list.
 #pragma once
 

@@ -194,7 +194,7 @@ class Simulation : private etcd_model::Surroundings {
   const std::vector<Violation>& violations() const { return violations_; }
   bool over() const;  // see Invariants::over
   void violate(const std::string& invariant, const std::string& what);
-  // Counts a case that an invariant forbids and docs/internals/simulator.md allows. A trace shows
+  // Counts a case that an invariant forbids and simulation/README.md allows. A trace shows
   // it, but its hash stays the same.
   void excuse(Excuse excuse);
   std::uint64_t trace_hash() const { return hash_; }

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The checker's excuses are the same in its code, its list, its summary line, its JSON and docs/internals/simulator.md."""
+"""The checker's excuses are the same in its code, its list, its summary line, its JSON and simulation/README.md."""
 import json
 import os
 import pathlib
@@ -15,7 +15,7 @@ def sim(*arguments):
 
 
 listed = dict(line.split("\t") for line in sim("list-excuses").splitlines())
-page = dict(re.findall(r"^\| `([a-z-]+)` \| (.*) \|$", (ROOT / "docs/internals/simulator.md").read_text(), re.M))
+page = dict(re.findall(r"^\| `([a-z-]+)` \| (.*) \|$", (ROOT / "simulation/README.md").read_text(), re.M))
 assert page == listed, f"the page and list-excuses differ: {sorted(page.items() ^ listed.items())}"
 
 used = {name for file in (ROOT / "simulation").rglob("*.cpp") for name in re.findall(r'[Ee]xcuse\("([a-z-]+)"\)', file.read_text())}
