@@ -38,7 +38,8 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
   replay_is_held,
   computing,
   replay_awaits_wal,
-  current_setting('max_replication_slots'), current_setting('max_wal_senders')
+  current_setting('max_replication_slots'), current_setting('max_wal_senders'),
+  sessions
 FROM (SELECT pg_is_in_recovery() AS standby,
         current_setting('wal_sender_timeout')::interval AS sender_timeout,
         current_setting('wal_receiver_timeout')::interval AS receiver_timeout,
@@ -55,7 +56,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 
 std::optional<supervisor::health::Sample> sample_from(
     const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 24)
+  if (rows.size() != 1 || rows.front().size() != 25)
     return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
@@ -88,6 +89,7 @@ std::optional<supervisor::health::Sample> sample_from(
   sample.replay_awaits_wal = flag();
   sample.max_replication_slots = number();
   sample.max_wal_senders = number();
+  sample.sessions = number();
   return sample;
 }
 

@@ -61,7 +61,7 @@ def test_quota_separates_the_cores_until_it_is_gone(make_cluster):
         wait_until("each has all again", lambda: {cores(node, each) for each in (session, *programs)} == {all_cores})
 
 
-def test_standby_separates_the_cores_only_under_load(make_cluster):
+def test_standby_separates_the_cores_only_for_many_sessions(make_cluster):
     cluster = make_cluster(2, env=APP_VARIABLES)
     primary = cluster.wait_healthy()
     standby, = cluster.standbys()

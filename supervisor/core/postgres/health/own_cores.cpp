@@ -4,7 +4,8 @@ namespace fluxpg::supervisor::health {
 
 namespace {
 
-constexpr std::size_t kManyComputing = 10;
+// Idle sessions count, too. Once they all compute, the daemon may not get to act.
+constexpr std::size_t kManySessions = 30;
 constexpr Duration kLoadMayReturn = minutes(5);
 constexpr Duration kFailoverIsOver = seconds(10);
 
@@ -13,7 +14,7 @@ constexpr Duration kFailoverIsOver = seconds(10);
 void OwnCores::look(const std::optional<Sample>& sample, TimePoint now) {
   const bool is_standby = sample && sample->timeline == 0;
   no_standby_.set(!is_standby, now);
-  if (sample && sample->computing >= kManyComputing)
+  if (sample && sample->sessions >= kManySessions)
     loaded_until_ = now + kLoadMayReturn;
 
   if (now < loaded_until_ || no_standby_.length(now) >= kFailoverIsOver)

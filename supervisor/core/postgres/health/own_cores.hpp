@@ -2,8 +2,8 @@
 //
 // Such cores keep them running among hundreds of computing sessions. But they are few, and other
 // containers may be using them, which slows a failover. A failover is the work of the standbys, so
-// a standby with little load uses all cores. A primary does not wait for the load, because it would
-// be replaced if its programs starved.
+// a standby with few sessions uses all cores. A primary does not wait for sessions, because it
+// would be replaced if its programs starved.
 #pragma once
 
 #include <optional>

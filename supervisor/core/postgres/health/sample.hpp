@@ -17,8 +17,9 @@ struct Sample {
   bool replay_is_held = false;  // by a pause, a delay or a query
   bool replay_awaits_wal = false;
   bool read_only = false;
-  bool out_of_ids = false;        // PostgreSQL refuses writes to prevent a wraparound
-  bool crowded = false;           // only reserved sessions are free
+  bool out_of_ids = false;  // PostgreSQL refuses writes to prevent a wraparound
+  bool crowded = false;     // only reserved sessions are free
+  std::size_t sessions = 0;
   std::size_t computing = 0;      // sessions and their workers that run, or wait for a processor
   bool waits_for_wal = false;     // a process waits to write WAL
   std::string unconfirmed;        // one of the transactions that wait for standbys

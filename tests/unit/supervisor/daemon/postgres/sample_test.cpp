@@ -15,15 +15,16 @@ TEST(Sample, EachFormOfStandbyNamesGivesItsNumber) {
 }
 
 TEST(Sample, RowOfPrimaryIsRead) {
-  const auto sample =
-      sample_from({{"0000001A",        "90", "90", "",  "f",  "f",  "t", "", "", "ANY 1 (a)", "10", "2", "-1", "1", "300", "7", "noon", "0",
-                    "41 17.5 42 18.5", "t",  "80", "t", "10", "300"}});
+  const auto sample = sample_from(
+      {{"0000001A",        "90", "90", "",  "f",  "f",   "t", "", "", "ANY 1 (a)", "10", "2", "-1", "1", "300", "7", "noon", "0",
+        "41 17.5 42 18.5", "t",  "80", "t", "10", "300", "95"}});
   ASSERT_TRUE(sample);
   EXPECT_EQ(sample->timeline, 26U);
   EXPECT_EQ(sample->late_standbys, 1U);
   EXPECT_TRUE(sample->crowded);
   EXPECT_TRUE(sample->replay_is_held);
   EXPECT_EQ(sample->computing, 80U);
+  EXPECT_EQ(sample->sessions, 95U);
   EXPECT_TRUE(sample->replay_awaits_wal);
   EXPECT_EQ(sample->max_replication_slots, 10U);
   EXPECT_EQ(sample->clone_bytes, 0U);

@@ -5,18 +5,18 @@
 namespace fluxpg::supervisor::health {
 namespace {
 
-Sample server(std::uint64_t timeline, std::size_t computing) {
+Sample server(std::uint64_t timeline, std::size_t sessions) {
   Sample sample;
   sample.timeline = timeline;
-  sample.computing = computing;
+  sample.sessions = sessions;
   return sample;
 }
 
 struct OwnCoresTest : ::testing::Test {
-  const Sample calm_standby = server(0, 9);
-  const Sample busy_standby = server(0, 10);
+  const Sample calm_standby = server(0, 29);
+  const Sample busy_standby = server(0, 30);
   const Sample calm_primary = server(2, 0);
-  const Sample busy_primary = server(2, 10);
+  const Sample busy_primary = server(2, 30);
   OwnCores cores;
   TimePoint now{minutes(60)};
 
