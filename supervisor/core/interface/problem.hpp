@@ -62,7 +62,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"alter-system", "Run ALTER SYSTEM RESET on that node."},
     // That node runs a release that is too old to work with this release. See [Older
     // releases](older-releases.md).
-    {"node-too-old", "Update all nodes one release at a time to 0.4.0, and then to this release."},
+    {"node-too-old", "Update all nodes one release at a time."},
     // The nodes have not bootstrapped a cluster yet, or this node has not found it. *Now* says what
     // they wait for.
     {"no-cluster", "Wait, or start the nodes that the bootstrap waits for."},
