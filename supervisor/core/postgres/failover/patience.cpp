@@ -5,10 +5,15 @@
 namespace fluxpg::supervisor {
 
 void Patience::tick(TimePoint now, const gossip::Node& gossip) {
+  std::erase_if(gone_at_, [now](const auto& gone) { return now - gone.second >= kReconnects; });
   for (const auto& [id, member] : gossip.members()) {
-    if (member.state == gossip::State::kSuspect) {
+    if (gossip::is_gone(member.state))
+      gone_at_[id] = now;
+    if (gone_at_.contains(id)) {
+      suspects_.erase(id);
+    } else if (member.state == gossip::State::kSuspect) {
       suspects_.insert(id);
-    } else if (suspects_.erase(id) > 0 && member.state == gossip::State::kAlive) {
+    } else if (suspects_.erase(id) > 0) {
       refuted_.push_back(now);
     }
   }

@@ -86,6 +86,26 @@ TEST_F(SlowCluster, SickPrimaryGetsMoreTime) {
   EXPECT_EQ(ended, std::vector<std::string>{"n3"});
 }
 
+TEST_F(SlowCluster, NodeThatHasJustReturnedShowsNoSlowness) {
+  core.dead(2, Duration{});
+  run(seconds(1));
+  refutes(4);
+  core.dead(3, Duration{});
+  run(seconds(2));
+  EXPECT_EQ(ended, std::vector<std::string>{"n3"});
+}
+
+TEST_F(SlowCluster, ReturnedNodeCountsAgainAfterFiveSeconds) {
+  core.dead(2, Duration{});
+  run(seconds(1));
+  refutes(1);
+  run(seconds(5));
+  refutes(4);
+  core.dead(3, Duration{});
+  run(seconds(4));
+  EXPECT_TRUE(ended.empty());
+}
+
 TEST_F(SlowCluster, CalmMinuteEndsThePatience) {
   refutes(4);
   run(minutes(1));
