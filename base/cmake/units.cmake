@@ -32,7 +32,6 @@ fluxpg_unit(fluxpg_mock flux_api flux_api_front)
 
 # All other code waits for the kernel or for libraries, and keeps -Og, which compiles a third faster than -O1.
 if(FLUXPG_IMAGE)
-  fluxpg_unit(fluxpg_common formats texts shared)  # nothing checks the image's libraries, and these repeat the same templates
   set(optimised fluxpg_daemon)
   target_sources(fluxpgd PRIVATE $<TARGET_OBJECTS:fluxpg_daemon>)  # the linker keeps the first copy of a template
 else()
