@@ -18,10 +18,10 @@ def copy(primary, megabytes):
 
 
 def exhausted_connections(primary, observer, end):
-    """As the superuser, so that the reserved sessions are gone, too."""
+    """As the superuser, so that only the sessions of the cluster's own programs are left."""
     with contextlib.ExitStack() as sessions:
         def take_all():
-            with pytest.raises(psycopg2.OperationalError, match="too many clients"):
+            with pytest.raises(psycopg2.OperationalError, match="reserved for the cluster"):
                 for _ in range(SESSIONS + 1):
                     sessions.enter_context(primary.connect())
         take_all()

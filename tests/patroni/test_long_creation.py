@@ -14,7 +14,7 @@ class LongCreation(unittest.TestCase):
         self.data = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "data")
         self.data.mkdir()
         self.new = self.data / ".new"
-        self.postgresql = mock.Mock(_data_dir=str(self.data), _new=str(self.new), cancellable=CancellableSubprocess(),
+        self.postgresql = mock.Mock(_data_dir=str(self.data), data_dir=str(self.data), cancellable=CancellableSubprocess(),
                                     pgcommand=lambda _: "sh", is_running=lambda: False, pg_wal_realpath=dict, pg_tblspc_realpaths=dict)
 
     def test_failure_leaves_an_empty_data_directory(self):
