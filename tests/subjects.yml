@@ -687,6 +687,7 @@ tasks/get-rows-back:
     - containers/manual/test_tasks.py::test_manual_sets_up_backups_*
     - containers/backups/test_dumps.py::test_standby_*
     - containers/backups/test_code_in_database.py::test_objects_that_need_*
+    - containers/backups/test_code_in_database.py::test_dropped_table_*
     - containers/upgrade/test_same_answers_after.py::test_wrong_update_*
 tasks/major-upgrade:
   code: [docs/tasks/major-upgrade.md]
