@@ -77,6 +77,15 @@ def is_copy_that_never_ran(path: str) -> bool:
     return os.path.exists(os.path.join(path, "backup_label"))
 
 
+def environment_for_recovery(postgresql: Any) -> dict[str, str]:
+    """PostgreSQL takes any process with the id in postmaster.pid for a running server, unless PG_GRANDPARENT_PID names it."""
+    environment = dict(os.environ)
+    if not postgresql.is_running():
+        with contextlib.suppress(OSError, ValueError), open(os.path.join(postgresql.data_dir, "postmaster.pid")) as lock:
+            environment["PG_GRANDPARENT_PID"] = str(abs(int(lock.readline())))  # an earlier recovery has written a negative id
+    return environment
+
+
 def clone_target(path: str) -> str:
     """pg_basebackup needs an empty directory. It must refuse one that still has a database, because `.new` would mark that for deletion."""
     return os.path.join(path, UNFINISHED) if has_kept_entries(path) and not database_entries(path) else path
