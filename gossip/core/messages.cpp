@@ -21,11 +21,10 @@ void Node::Impl::learn(const std::vector<Rumor>& rumors, const std::vector<LinkR
 
 void Node::Impl::receive(const Ping& ping, Route route) {
   if (ping.from == self_.id) {
-    // Its own ping came back through another address of this node.
-    if (probes_.find(ping.nonce) != nullptr) {
-      probes_.erase(ping.nonce);
+    // Its own ping came back. The probe stays open, so that it fails if it was meant for a former
+    // node at this address.
+    if (probes_.find(ping.nonce) != nullptr)
       return;
-    }
     if (ping.reply_to == self_.gossip_endpoint())
       return;  // from an earlier run of this node
     conflict(self_.id, ping.reply_to);
@@ -48,7 +47,6 @@ void Node::Impl::receive(const Ack& ack, Route route) {
     const Probe* const own = probes_.find(ack.nonce);
     if (own != nullptr && own->endpoint != self_.gossip_endpoint())
       conflict(self_.id, own->endpoint);
-    probes_.erase(ack.nonce);
     return;
   }
   learn(ack.rumors, ack.links, ack.from, route);

@@ -121,6 +121,28 @@ TEST_F(GossipNode, OwnPingIsNoConflict) {
   EXPECT_TRUE(effects_.empty());
 }
 
+// A node has lost its disk, and is back before the others have noticed that its former id is gone.
+TEST_F(GossipNode, FormerNodeAtOwnAddressDies) {
+  handle(Tick{});
+  for (const std::size_t former : {1u, 2u}) {
+    Rumor news = alive(former, 1);
+    news.info->address = info_of(0).address;
+    rumor(news);
+    for (const Duration end = now_ + seconds(20); now_ < end;) {
+      for (const Ping& ping : sent<Ping>(where(0))) {
+        if (former == 1) {
+          receive(ping);
+        } else {  // a copy of this node answers instead
+          receive(Ack{ping.nonce, id_of(0), own(), {}, {}, {}});
+        }
+      }
+      now_ = std::max(now_, node_.next_deadline() - at(Duration{}).boot);
+      handle(Tick{});
+    }
+    EXPECT_EQ(state(former), State::kDead) << former;
+  }
+}
+
 TEST_F(GossipNode, OthersWithSameIdAreReported) {
   handle(Tick{});
   meet(1);
