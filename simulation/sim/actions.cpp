@@ -92,9 +92,8 @@ void Simulation::perform(std::size_t index, supervisor::Send& action) {
     states_.voted(*vote);
   if (const auto* endpoint = std::get_if<Endpoint>(&action.to)) {
     const std::size_t to = host_at(endpoint->address);
-    const bool is_open =
-        to < hosts_.size() && to != index && !network_.is_closed(to, Service::kGossip);
-    if (is_open)
+    // A message to the node's own address comes back, as it does on a real host.
+    if (to < hosts_.size() && !network_.is_closed(to, Service::kGossip))
       send(index, to, 0, *endpoint, std::move(action.message));
     return;
   }

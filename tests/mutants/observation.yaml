@@ -133,6 +133,13 @@
       becomes: >-
         rumor.incarnation > member->info.incarnation || (rumor.state == State::kAlive && rumor.info)
 
+- name: answers-for-former-node
+  what: lets its own ping end the probe of a former node at its address, which then never dies
+  changes:
+    - file: gossip/core/messages.cpp
+      before: if (probes_.find(ping.nonce) != nullptr)
+      add: probes_.erase(ping.nonce);
+
 - name: does-not-refute
   what: does not refute the news that it is dead
   changes:
