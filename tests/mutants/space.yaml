@@ -49,6 +49,14 @@
       text: awaited-- > 0
       becomes: false
 
+- name: standby-awaits-standby
+  what: lets a standby's disk fill with WAL that only a primary would need for its commits
+  test: supervisor_test RoomKeeperTest.StandbyKeepsNoWalForCommits
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: own != nullptr && own->streams
+      becomes: false && own != nullptr
+
 - name: discards-moving-archive
   what: discards WAL that the backup repository is still taking
   test: supervisor_test RoomKeeperTest.SlowArchiveKeepsItsWal

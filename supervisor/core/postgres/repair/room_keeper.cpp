@@ -41,13 +41,13 @@ struct Holdings {
   std::uint64_t stays = 0;
 };
 
-Holdings sort_holders(const DiskSeen& seen, bool last_resort) {
+Holdings sort_holders(const DiskSeen& seen, bool is_standby, bool last_resort) {
   std::vector<Holder> holders = seen.holders;
   std::ranges::stable_sort(holders, {}, &Holder::held);
   Holdings out;
   std::size_t kept = 0;
   // While too few standbys confirm, commits wait for an absent one. Its WAL would buy room for no
-  // write.
+  // write. On a standby no commit waits, and all slots look absent, because they are copies.
   auto awaited = static_cast<std::ptrdiff_t>(seen.needed) -
                  std::ranges::count_if(holders, [](const Holder& each) {
                    return each.kind == Holder::Kind::kStandby;
@@ -58,7 +58,7 @@ Holdings sort_holders(const DiskSeen& seen, bool last_resort) {
     if (holder.kind == Holder::Kind::kStandby && (holder.confirms || seen.needed == 0) &&
         kept++ < standbys_to_keep(seen))
       stays = true;
-    if (holder.kind == Holder::Kind::kAbsentStandby && awaited-- > 0)
+    if (holder.kind == Holder::Kind::kAbsentStandby && !is_standby && awaited-- > 0)
       stays = true;
     if (holder.kind == Holder::Kind::kArchive && !holder.fails &&
         holder.stands_for < kArchiveStandsAfter)
@@ -130,7 +130,9 @@ std::uint64_t RoomKeeper::end_queries(const Now& now, const DiskSeen& seen, Effe
 std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& seen,
                                            bool last_resort, Effects& out) {
   needs_sound_copy_ = false;
-  const Holdings holdings = sort_holders(seen, last_resort);
+  const health::Report* own = view_->report_of(self);
+  const bool is_standby = own != nullptr && own->streams;
+  const Holdings holdings = sort_holders(seen, is_standby, last_resort);
   if (!is_over_budget(seen) || holdings.could_go.empty())
     return std::nullopt;
   const Holder& holder = holdings.could_go.front();

@@ -64,6 +64,14 @@ TEST_F(RoomKeeperTest, AbsentStandbyForWhichCommitsWaitKeepsItsWal) {
   EXPECT_EQ(steps(50), "a ");
 }
 
+// Patroni advances its copies of all slots at the same moment, and has set synchronous_standby_names for a promotion.
+TEST_F(RoomKeeperTest, StandbyKeepsNoWalForCommits) {
+  std::swap(reports[0], reports[1]);
+  seen.holders = {{Holds::kAbsentStandby, "a", 400 * kMb}, {Holds::kAbsentStandby, "b", 400 * kMb}};
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(50), "b a ");
+}
+
 TEST_F(RoomKeeperTest, VolumeThatWasNotMeasuredLosesNothing) {
   seen.holders = {{Holds::kArchive, "", 400 * kMb, false, true}};
   seen.shortfall = kMb, seen.wal_budget = 0;
