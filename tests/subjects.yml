@@ -663,7 +663,7 @@ tasks/change-secrets:
   code: [docs/tasks/change-secrets.md]
   tests: [containers/manual/test_short_tasks.py::test_manual_changes_*]
 tasks/configure:
-  code: [docs/tasks/configure.md, docs/tasks/maintain.md]
+  code: [docs/tasks/configure.md, docs/tasks/maintain.md, docs/tasks/when-paged.md]
   tests: [containers/manual/test_tasks.py::test_manual_configures_*]
 tasks/connect:
   code: [docs/tasks/connect.md, docs/tasks/when-paged.md]
