@@ -140,6 +140,14 @@
       before: if (probes_.find(ping.nonce) != nullptr)
       add: probes_.erase(ping.nonce);
 
+- name: copy-answers-for-former-node
+  what: lets the answer of a copy of itself end the probe of a former node at its address
+  test: gossip_core_test GossipNode.FormerNodeAtOwnAddressDies
+  changes:
+    - file: gossip/core/messages.cpp
+      before: const Probe* const own = probes_.find(ack.nonce);
+      add: probes_.erase(ack.nonce);
+
 - name: does-not-refute
   what: does not refute the news that it is dead
   changes:

@@ -57,6 +57,14 @@
       text: own != nullptr && own->streams
       becomes: false && own != nullptr
 
+- name: wastes-restartpoint
+  what: uses up a standby's only checkpoint while another slot still holds the same WAL
+  test: supervisor_test RoomKeeperTest.StandbyKeepsNoWalForCommits
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: '!is_also_held'
+      becomes: true || is_also_held
+
 - name: discards-moving-archive
   what: discards WAL that the backup repository is still taking
   test: supervisor_test RoomKeeperTest.SlowArchiveKeepsItsWal

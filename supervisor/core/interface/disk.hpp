@@ -54,6 +54,9 @@ struct FreeWal {
   std::string slot = {};
   // The slot's standby is disconnected. Without this, a slot that has come into use is left alone.
   bool ends_stream = false;
+  // False if a checkpoint would free nothing yet. A standby can make only one for each of the
+  // primary's, so it must not waste that.
+  bool makes_checkpoint = true;
 };
 struct WalFreed {};
 

@@ -100,7 +100,13 @@ void FreeingSpace::perform(const supervisor::FreeWal& step) {
     case supervisor::FreeWal::Discard::kSlot:
       return wal_.run(
           {std::string(kSlots) + kDiscard, {step.slot, step.ends_stream ? "true" : "false"}},
-          [this](const SqlResult& done) { make_checkpoint(!done); });
+          [this, step](const SqlResult& done) {
+            if (step.makes_checkpoint) {
+              make_checkpoint(!done);
+            } else {
+              end_step(!done);
+            }
+          });
     case supervisor::FreeWal::Discard::kUnarchived:
       return run_child(context_, {{"backup", "give-up-wal"}, "/dev/null", seconds(30)},
                        [this](const Done& done) { make_checkpoint(!done); });
@@ -108,10 +114,13 @@ void FreeingSpace::perform(const supervisor::FreeWal& step) {
 }
 
 void FreeingSpace::make_checkpoint(bool has_failed) {
-  wal_.run({"CHECKPOINT", {}, kCheckpointTakes}, [this, has_failed](const SqlResult& done) {
-    context_.later(has_failed || !done ? kFailedStepRests : Duration{},
-                   [this] { context_.feed(supervisor::WalFreed{}); });
-  });
+  wal_.run({"CHECKPOINT", {}, kCheckpointTakes},
+           [this, has_failed](const SqlResult& done) { end_step(has_failed || !done); });
+}
+
+void FreeingSpace::end_step(bool has_failed) {
+  context_.later(has_failed ? kFailedStepRests : Duration{},
+                 [this] { context_.feed(supervisor::WalFreed{}); });
 }
 
 }  // namespace fluxpg::daemon::health

@@ -24,6 +24,7 @@ class FreeingSpace {
 
  private:
   void make_checkpoint(bool has_failed);
+  void end_step(bool has_failed);
 
   const Surroundings& around_;
   const Context& context_;

@@ -155,7 +155,12 @@ std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& s
     return FreeWal{FreeWal::Discard::kUnarchived};
   }
   out.warn("The WAL that the slot " + holder.slot + " held was discarded, because " + why);
-  return FreeWal{FreeWal::Discard::kSlot, holder.slot, holder.kind == Holder::Kind::kStandby};
+  const bool is_also_held =
+      holdings.could_go.size() > 1 && holder.held < holdings.could_go[1].held + kWorthDiscarding;
+  return FreeWal{.discard = FreeWal::Discard::kSlot,
+                 .slot = holder.slot,
+                 .ends_stream = holder.kind == Holder::Kind::kStandby,
+                 .makes_checkpoint = !is_also_held};
 }
 
 // Files that PostgreSQL has prepared for later stay, so a checkpoint may free nothing.

@@ -31,6 +31,7 @@ class RoomKeeperTest : public ::testing::Test {
       for (const EndQuery& end : core.done<EndQuery>()) all += "query " + std::to_string(end.process) + " ";
       for (const FreeWal& step : core.done<FreeWal>()) {
         all += step.discard == FreeWal::Discard::kNothing ? "checkpoint " : step.slot.empty() ? "archive " : step.slot + " ";
+        if (!step.makes_checkpoint) all += "and ";
         if (step.discard != FreeWal::Discard::kNothing)
           std::erase_if(seen.holders, [&step](const auto& each) { return each.slot == step.slot; });
         if (seen.holders.empty()) seen.wal = 32 * kMb;
@@ -69,7 +70,7 @@ TEST_F(RoomKeeperTest, StandbyKeepsNoWalForCommits) {
   std::swap(reports[0], reports[1]);
   seen.holders = {{Holds::kAbsentStandby, "a", 400 * kMb}, {Holds::kAbsentStandby, "b", 400 * kMb}};
   seen.shortfall = kMb;
-  EXPECT_EQ(steps(50), "b a ");
+  EXPECT_EQ(steps(50), "b and a ") << "one checkpoint, when neither holds the WAL";
 }
 
 TEST_F(RoomKeeperTest, VolumeThatWasNotMeasuredLosesNothing) {
