@@ -21,6 +21,9 @@ RENEW_SECONDS = 1
 # The titles of the processes that may still have work when all sessions have ended. The cluster's name stands before them.
 OUTLASTS_SESSIONS = re.compile(r"postgres: (\S+: )?(archiver|background writer|checkpointer|logger|startup|walreceiver|walsummarizer|"
                                r"walwriter|io worker)( |$)")
+# A checkpointer that makes the last checkpoint says so in its title.
+WAITS_FOR_ORDERS = re.compile(r"postgres: (\S+: )?(checkpointer|io worker \d+)")
+LOGGER = re.compile(r"postgres: (\S+: )?logger( |$)")
 WAL_SENDER = re.compile(r"postgres: (\S+: )?walsender ")
 # A session's title begins with its role, which may be called "logger". Its client's address tells it from the real one.
 CLIENT_ADDRESS = re.compile(r"\S\(\d+\)|\[local\]")
@@ -36,10 +39,14 @@ def hold_clients() -> None:
         daemon.recv(1)
 
 
-def limit_sessions(postmaster: psutil.Process) -> None:
-    """Call this when the postmaster has been told to stop. It waits for its sessions without a limit, and takes no writes meanwhile."""
+def see_stop_through(postmaster: psutil.Process) -> None:
+    """Call this when the postmaster has been told to stop. It waits for its children without a limit, and takes no writes meanwhile."""
+    def watch(children: list[psutil.Process]) -> None:
+        _kill_sessions(children)
+        _end_idle_stop(postmaster)
+
     with contextlib.suppress(psutil.Error):
-        timer = threading.Timer(SESSIONS_END_SECONDS, _kill_sessions, [postmaster.children()])
+        timer = threading.Timer(SESSIONS_END_SECONDS, watch, [postmaster.children()])
         timer.daemon = True
         timer.start()
 
@@ -66,6 +73,33 @@ def _kill_sessions(processes: list[psutil.Process]) -> None:
                 process.kill()
                 logger.warning("Killed the session %d, which kept PostgreSQL from stopping for %d s", process.pid, SESSIONS_END_SECONDS)
                 server_messages.tell_of_cancel(f"kills the session {process.pid}, which kept PostgreSQL from stopping")
+
+
+def _sleep_of_children(postmaster: psutil.Process) -> dict[int, int]:
+    """How often each child has gone to sleep. Empty if one of them works, or may still get work from outside."""
+    try:
+        # The sessions that remain are those that the postmaster is turning away, and the logger writes of them.
+        children = [child for child in postmaster.children() if not _is_session(child) and not LOGGER.match(" ".join(child.cmdline()))]
+        if all(WAITS_FOR_ORDERS.fullmatch(" ".join(child.cmdline()).strip()) and child.status() == psutil.STATUS_SLEEPING
+               for child in children):
+            return {child.pid: child.num_ctx_switches().voluntary for child in children}
+    except (psutil.Error, OSError):
+        pass  # a child has just ended
+    return {}
+
+
+def _end_idle_stop(postmaster: psutil.Process) -> None:
+    """After a crash, PostgreSQL starts its children again. If it is told to stop before it has recovered, it waits for the
+    checkpointer, but never tells that to end."""
+    before: dict[int, int] = {}
+    with contextlib.suppress(psutil.Error):
+        while postmaster.is_running():
+            now = _sleep_of_children(postmaster)
+            if now and now == before:
+                logger.warning("Stopping PostgreSQL immediately, because its stop stands still after a crash")
+                return postmaster.send_signal(signal.SIGQUIT)
+            before = now
+            time.sleep(1)
 
 
 def postmaster_ends(data_dir: str) -> bool:

@@ -57,7 +57,7 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(wal_end.WalEnd, "ask", position_on_disk)
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
-    monkeypatch.setattr(planned_stop, "limit_sessions", Mock())
+    monkeypatch.setattr(planned_stop, "see_stop_through", Mock())
     monkeypatch.setattr(planned_stop, "is_for_upgrade", lambda: False)
     monkeypatch.setattr(server_messages, "_append", Mock())
     monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
