@@ -104,6 +104,14 @@
       text: is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room)
       becomes: false
 
+- name: flees-without-rest
+  what: repeats a switchover that keeps failing, and ends the clients' transactions each time
+  test: supervisor_test PlannedWork.FailedFlightGetsASecondAttemptSoon
+  changes:
+    - file: supervisor/core/postgres/maintenance/maintenance.cpp
+      text: now.boot >= rests_until_[work] + kFlightRests
+      becomes: true
+
 - name: spreads-a-bad-setting
   what: restarts further nodes with settings that one has refused
   test: supervisor_test PlannedWork.RefusedSettingsAreTriedOnNoOtherNode

@@ -110,8 +110,11 @@ void Maintenance::end(const Now& now, Work work, const Move& result, Effects& ou
     ++restart_attempts_;
   if (work == Work::kLeave && !job.begun())
     leave_.refusal = "this node is PostgreSQL's primary, and no healthy replica could take over";
+  // A flight often fails for the very reason that it has: a full disk also ends this node's etcd
+  // once. So it gets a second attempt soon, unless it has only just rested.
+  const bool tries_again = !done && now.boot >= rests_until_[work] + kFlightRests;
   if (!done || work == Work::kRestart || flees(work))
-    rests_until_[work] = now.boot + (flees(work) ? kFlightRests : kWorkRests);
+    rests_until_[work] = now.boot + (flees(work) && !tries_again ? kFlightRests : kWorkRests);
 }
 
 // What holds this work up, as far as that is known without a round.

@@ -244,6 +244,19 @@ TEST_F(PlannedWork, FullPrimaryNeedsASuccessorWithRoom) {
   EXPECT_EQ(moves(seconds(5)), "n1 to n3 ");
 }
 
+// The full disk may end this node's etcd just when Patroni writes the request.
+TEST_F(PlannedWork, FailedFlightGetsASecondAttemptSoon) {
+  run(minutes(1));
+  leads("n1", "n1");
+  report(1, [](std::uint8_t node, auto& said) { said.lacks_mb = node == 1 ? 1 : 0, said.roomy = node == 3; });
+  EXPECT_EQ(moves(seconds(10)), "n1 to n3 ");
+  patroni_says(Answered::kFailed);
+  EXPECT_EQ(moves(seconds(15)), "n1 to n3 ");
+  patroni_says(Answered::kFailed);
+  EXPECT_EQ(moves(seconds(55)), "") << "each attempt may end the clients' transactions";
+  EXPECT_EQ(moves(seconds(10)), "n1 to n3 ");
+}
+
 TEST_F(PlannedWork, RefusedSettingsAreTriedOnNoOtherNode) {
   core.etcd.put("/service/app/members/n3", R"({"refuses_settings":true})");
   wish(Work::kRestart);
