@@ -1,10 +1,11 @@
 # Replication fails between all nodes, while gossip and etcd work. The primary stays the primary.
+# After about half a minute it would count as unreachable, and be replaced.
 runs: [sim, real]
-lasts: 60s
+lasts: 45s
 let: {boss: primary}
 faults:
-  - {name: cut, at: 5s, fault: postgres-cut-off, on: boss, for: 30s}
+  - {name: cut, at: 5s, fault: postgres-cut-off, on: boss, for: 15s}
 expect:
-  - {after: cut, from: 31s, within: 24s, that: [{primary: boss}, {works: all}]}
+  - {after: cut, from: 16s, within: 24s, that: [{primary: boss}, {works: all}]}
 never:
   - that: {removals: "> 0"}
