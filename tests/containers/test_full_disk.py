@@ -93,6 +93,22 @@ def test_endless_statement_is_ended_before_the_disk_is(make_cluster):
         wait_for_writes(session)
 
 
+def test_vacuum_of_more_than_is_free_does_not_crash_postgres(make_cluster):
+    """After a checkpoint, VACUUM writes each page of the table to the WAL."""
+    _, node = start(make_cluster, 1)
+    node.sql("ALTER TABLE bulk SET (autovacuum_enabled = off)", **APP)
+    node.sql(insert(250), **APP)
+    node.sql("DELETE FROM bulk", **APP)
+    node.sql("CHECKPOINT")
+    leave_free(node, 45)
+    wait_for_problem(node, "refuses writes")
+    with node.connect(**APP) as session:
+        session.sql("VACUUM bulk")
+        wait_for_writes(session)
+    assert "No space left" not in node.log("postgres")
+    assert "The disk has run out" not in node.log("updater")
+
+
 def test_vacuum_is_not_ended_with_the_writers(make_cluster):
     """The writer's lock keeps VACUUM from shortening the table. It tries that for 5 s."""
     _, node = start(make_cluster, 1)

@@ -2,9 +2,11 @@
 
 #include <signal.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
+#include "base/check.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
 #include "supervisor/daemon/health/disk_usage.hpp"
 #include "supervisor/daemon/health/dumps/dump_files.hpp"
@@ -43,16 +45,28 @@ WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' 
   AND (query !~* '^\s*vacuum\M[^;]*;?\s*$' OR query ~* '\mfull\M')
   AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '\d+') FROM pg_ls_tmpdir())))";
 
+// VACUUM may go on, but it writes each page that it changes to the WAL, and can outrun the
+// checkpoints that recycle the WAL. At this pace it needs 8 s for the minimum of free space.
+std::string pace_of_vacuum(const Space& space) {
+  constexpr std::uint64_t kBytesPerPause = 10 * 8192;  // a changed page costs 20 of the 200
+  const std::uint64_t pause_us = kBytesPerPause * 8'000'000 / std::max(full_mark(space.size), kMb);
+  return "autovacuum_vacuum_cost_delay = -1\nautovacuum_vacuum_cost_limit = -1\n"
+         "vacuum_cost_limit = 200\nvacuum_cost_delay = " +
+         std::to_string(std::min<std::uint64_t>(pause_us, 100'000)) + "us\n";
+}
+
 // Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A
 // reload reaches open sessions, too.
 // All contents have one length, so that a change needs no new block.
-Done switch_writes(const std::string& file, const std::string& data_dir, bool refuse,
-                   std::uint64_t wal_limit) {
-  std::string wanted = refuse ? "default_transaction_read_only = on\n" : "";
+Done switch_writes(const std::string& file, const std::string& data_dir, const Space& space,
+                   bool refuse, std::uint64_t wal_limit) {
+  std::string wanted = refuse ? "default_transaction_read_only = on\n" + pace_of_vacuum(space) : "";
   if (wal_limit != 0)
     wanted += "min_wal_size = 32MB\nwal_keep_size = 16MB\nmax_wal_size = " +
               std::to_string(std::min<std::uint64_t>(wal_limit / 2 / kMb, 1024)) + "MB\n";
-  wanted.resize(256, '\n');
+  constexpr std::size_t kLength = 256;
+  CHECK(wanted.size() <= kLength);
+  wanted.resize(kLength, '\n');
   if (read_file(file) == wanted)
     return {};
   if (auto written = write_in_place(file, wanted); !written)
@@ -148,7 +162,8 @@ void DiskKeeper::look() {
         {out.kept.size, out.kept.unused + held.temporary + last_dump + out.old_version}, false);
     out.budget = budget_of(out.postgres, held, before);
     const bool refuse = out.budget.lacks != 0 || now.others_are_full;
-    const Done switched = switch_writes(file, postgres.volume, refuse, out.budget.wal_limit);
+    const Done switched =
+        switch_writes(file, postgres.volume, out.postgres, refuse, out.budget.wal_limit);
     out.refuses = refuse && switched;
     if (refuse && !switched)
       out.error = "A disk is full, but writes cannot be refused: " + switched.error();
