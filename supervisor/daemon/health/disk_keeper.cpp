@@ -45,14 +45,20 @@ WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' 
   AND (query !~* '^\s*vacuum\M[^;]*;?\s*$' OR query ~* '\mfull\M')
   AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '\d+') FROM pg_ls_tmpdir())))";
 
-// VACUUM may go on, but it writes each page that it changes to the WAL, and can outrun the
-// checkpoints that recycle the WAL. At this pace it needs 8 s for the minimum of free space.
-std::string pace_of_vacuum(const Space& space) {
-  constexpr std::uint64_t kBytesPerPause = 10 * 8192;  // a changed page costs 20 of the 200
-  const std::uint64_t pause_us = kBytesPerPause * 8'000'000 / std::max(full_mark(space.size), kMb);
-  return "autovacuum_vacuum_cost_delay = -1\nautovacuum_vacuum_cost_limit = -1\n"
-         "vacuum_cost_limit = 200\nvacuum_cost_delay = " +
-         std::to_string(std::min<std::uint64_t>(pause_us, 100'000)) + "us\n";
+// VACUUM writes each page that it changes to the WAL, and can outrun the checkpoints that recycle
+// the WAL. At this pace it needs 8 s for the minimum of free space. A manual VACUUM keeps the pace
+// with which it began, so the pace is set well before writes are refused.
+std::string pace_of_vacuum(const Space& space, bool refuse) {
+  if (full_mark(space.size) == 0 || (is_roomy(space) && !refuse))
+    return "";
+  constexpr std::uint64_t kBytesPerPause = std::uint64_t{10} * 8192;  // a page costs 20 of the 200
+  constexpr std::uint64_t kLongestPauseUs = 100'000;                  // PostgreSQL allows no more
+  constexpr std::uint64_t kUsualPauseOfAutovacuumUs = 2'000;
+  const std::uint64_t pause_us =
+      std::min(kBytesPerPause * 8'000'000 / full_mark(space.size), kLongestPauseUs);
+  return "vacuum_cost_limit = 200\nvacuum_cost_delay = " + std::to_string(pause_us) +
+         "us\nautovacuum_vacuum_cost_limit = 200\nautovacuum_vacuum_cost_delay = " +
+         std::to_string(std::max(pause_us, kUsualPauseOfAutovacuumUs)) + "us\n";
 }
 
 // Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A
@@ -60,7 +66,8 @@ std::string pace_of_vacuum(const Space& space) {
 // All contents have one length, so that a change needs no new block.
 Done switch_writes(const std::string& file, const std::string& data_dir, const Space& space,
                    bool refuse, std::uint64_t wal_limit) {
-  std::string wanted = refuse ? "default_transaction_read_only = on\n" + pace_of_vacuum(space) : "";
+  std::string wanted = refuse ? "default_transaction_read_only = on\n" : "";
+  wanted += pace_of_vacuum(space, refuse);
   if (wal_limit != 0)
     wanted += "min_wal_size = 32MB\nwal_keep_size = 16MB\nmax_wal_size = " +
               std::to_string(std::min<std::uint64_t>(wal_limit / 2 / kMb, 1024)) + "MB\n";

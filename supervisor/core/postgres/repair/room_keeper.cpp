@@ -155,8 +155,9 @@ std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& s
     return FreeWal{FreeWal::Discard::kUnarchived};
   }
   out.warn("The WAL that the slot " + holder.slot + " held was discarded, because " + why);
-  const bool is_also_held =
-      holdings.could_go.size() > 1 && holder.held < holdings.could_go[1].held + kWorthDiscarding;
+  // Only a standby must save its checkpoints. On the primary, the next holder may never have to go.
+  const bool is_also_held = is_standby && holdings.could_go.size() > 1 &&
+                            holder.held < holdings.could_go[1].held + kWorthDiscarding;
   return FreeWal{.discard = FreeWal::Discard::kSlot,
                  .slot = holder.slot,
                  .ends_stream = holder.kind == Holder::Kind::kStandby,

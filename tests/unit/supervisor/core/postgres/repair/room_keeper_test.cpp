@@ -65,6 +65,14 @@ TEST_F(RoomKeeperTest, AbsentStandbyForWhichCommitsWaitKeepsItsWal) {
   EXPECT_EQ(steps(50), "a ");
 }
 
+TEST_F(RoomKeeperTest, PrimaryMakesACheckpointAfterEachDiscard) {
+  seen.holders = {{Holds::kAbsentStandby, "a", 120 * kMb},
+                  {Holds::kAbsentStandby, "b", 95 * kMb},
+                  {Holds::kStandby, "c", 0, true}};
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(2), "a ");
+}
+
 // Patroni advances its copies of all slots at the same moment, and has set synchronous_standby_names for a promotion.
 TEST_F(RoomKeeperTest, StandbyKeepsNoWalForCommits) {
   std::swap(reports[0], reports[1]);
