@@ -171,7 +171,8 @@ def test_standby_dumps_although_a_table_is_truncated_all_the_time(make_cluster, 
     cluster, primary = started(make_cluster, 2)
     standby, = cluster.standbys()
     primary.sql(NOISE, [50000], **APP)
-    standby.exec("sed", "-i", "s/^RESTS = .*/RESTS = (0, 0, 0, 0)/", MAKING)
+    # Without a rest, the next attempt can take its snapshot before the TRUNCATE is replayed, and fail at once.
+    standby.exec("sed", "-i", "s/^RESTS = .*/RESTS = (2, 2, 2, 2)/", MAKING)
 
     def wait_for_attempt(number):
         wait_until(f"attempt {number} begins", lambda: len(standby.exec("cat", "/tmp/attempts").stdout) == number, timeout=90)
