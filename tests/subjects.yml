@@ -667,7 +667,7 @@ tasks/configure:
   tests: [containers/manual/test_tasks.py::test_manual_configures_*]
 tasks/connect:
   code: [docs/tasks/connect.md, docs/tasks/when-paged.md]
-  tests: [containers/manual/test_tasks.py::test_manual_connects_*]
+  tests: [containers/manual/test_tasks.py::test_manual_connects_*, long/test_n8n.py]
 tasks/deploy-on-flux:
   code: [docs/tasks/deploy-on-flux.md, docs/tasks/diagnose.md]
   tests: [containers/manual/test_on_flux.py::test_manual_deploys_*]
