@@ -66,6 +66,7 @@ TEST_F(RoomKeeperTest, AbsentStandbyForWhichCommitsWaitKeepsItsWal) {
 }
 
 TEST_F(RoomKeeperTest, PrimaryMakesACheckpointAfterEachDiscard) {
+  seen.wal = 210 * kMb;
   seen.holders = {{Holds::kAbsentStandby, "a", 120 * kMb}, {Holds::kAbsentStandby, "b", 95 * kMb}, {Holds::kStandby, "c", 0, true}};
   seen.shortfall = kMb;
   EXPECT_EQ(steps(2), "a ");
