@@ -567,7 +567,7 @@ native-commands:
   tests: [native]
 
 long-runs:
-  uses: [tests/integration, tests/containers/*.py]
+  uses: [tests/integration, tests/containers/*.py, "!tests/containers/*test_*"]
   tests: [long]
 
 # Only the tests without a subject depend on these files, and those that name, import or use one.
