@@ -93,8 +93,8 @@ def test_endless_statement_is_ended_before_the_disk_is(make_cluster):
         wait_for_writes(session)
 
 
-@pytest.mark.parametrize("free", [45, 100], ids=["full", "nearly_full"])
-def test_vacuum_of_more_than_is_free_does_not_crash_postgres(make_cluster, free):
+@pytest.mark.parametrize("free, is_full", [(45, True), (100, False)], ids=["full", "nearly_full"])
+def test_vacuum_of_more_than_is_free_does_not_crash_postgres(make_cluster, free, is_full):
     """After a checkpoint, VACUUM writes each page of the table to the WAL."""
     _, node = start(make_cluster, 1)
     node.sql("ALTER TABLE bulk SET (autovacuum_enabled = off)", **APP)
@@ -102,6 +102,8 @@ def test_vacuum_of_more_than_is_free_does_not_crash_postgres(make_cluster, free)
     node.sql("DELETE FROM bulk", **APP)
     node.sql("CHECKPOINT")
     leave_free(node, free)
+    if is_full:
+        wait_for_problem(node, "refuses writes")
     wait_until("VACUUM is slowed down", lambda: node.sql("SHOW vacuum_cost_delay") != "0")
     with node.connect(**APP) as session:
         session.sql("VACUUM bulk")
