@@ -65,6 +65,30 @@
       text: '!is_also_held'
       becomes: true || is_also_held
 
+- name: primary-saves-checkpoint
+  what: leaves discarded WAL on the primary's disk while another slot holds a part of it
+  test: supervisor_test RoomKeeperTest.PrimaryMakesACheckpointAfterEachDiscard
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: const bool is_also_held = `is_standby` &&
+      becomes: true
+
+- name: vacuum-at-full-speed
+  what: slows VACUUM down only when writes are refused, so one that began before can fill the disk
+  test: supervisor_test VacuumPace.BeginsBeforeWritesAreRefused
+  changes:
+    - file: supervisor/core/postgres/health/room.cpp
+      text: unused(space) > enough
+      becomes: true || unused(space) > enough
+
+- name: hastens-autovacuum
+  what: lets autovacuum write faster than usual on a large disk that is nearly full
+  test: supervisor_test VacuumPace.IsValidAndNeverSpeedsUpAutovacuum
+  changes:
+    - file: supervisor/core/postgres/health/room.cpp
+      text: std::max(pause, `kUsualPauseOfAutovacuum`)
+      becomes: kLongestPause / 1000
+
 - name: discards-moving-archive
   what: discards WAL that the backup repository is still taking
   test: supervisor_test RoomKeeperTest.SlowArchiveKeepsItsWal

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <utility>
 
 #include "base/check.hpp"
@@ -27,10 +28,13 @@ using supervisor::health::Holdings;
 using supervisor::health::is_low;
 using supervisor::health::is_roomy;
 using supervisor::health::kMb;
+using supervisor::health::kVacuumCostLimit;
 using supervisor::health::lacking;
 using supervisor::health::last_dumps;
 using supervisor::health::look_again_after;
 using supervisor::health::oldest_first;
+using supervisor::health::vacuum_pauses;
+using supervisor::health::VacuumPauses;
 using supervisor::health::wanted_etcd_reserve;
 using supervisor::health::wanted_reserve;
 
@@ -45,29 +49,23 @@ WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' 
   AND (query !~* '^\s*vacuum\M[^;]*;?\s*$' OR query ~* '\mfull\M')
   AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '\d+') FROM pg_ls_tmpdir())))";
 
-// VACUUM writes each page that it changes to the WAL, and can outrun the checkpoints that recycle
-// the WAL. At this pace it needs 8 s for the minimum of free space. A manual VACUUM keeps the pace
-// with which it began, so the pace is set well before writes are refused.
-std::string pace_of_vacuum(const Space& space, bool refuse) {
-  if (full_mark(space.size) == 0 || (is_roomy(space) && !refuse))
-    return "";
-  constexpr std::uint64_t kBytesPerPause = std::uint64_t{10} * 8192;  // a page costs 20 of the 200
-  constexpr std::uint64_t kLongestPauseUs = 100'000;                  // PostgreSQL allows no more
-  constexpr std::uint64_t kUsualPauseOfAutovacuumUs = 2'000;
-  const std::uint64_t pause_us =
-      std::min(kBytesPerPause * 8'000'000 / full_mark(space.size), kLongestPauseUs);
-  return "vacuum_cost_limit = 200\nvacuum_cost_delay = " + std::to_string(pause_us) +
-         "us\nautovacuum_vacuum_cost_limit = 200\nautovacuum_vacuum_cost_delay = " +
-         std::to_string(std::max(pause_us, kUsualPauseOfAutovacuumUs)) + "us\n";
+std::string settings_of(const VacuumPauses& pauses) {
+  const std::string limit = std::to_string(kVacuumCostLimit);
+  std::string out = "vacuum_cost_limit = " + limit + "\n";
+  out += "vacuum_cost_delay = " + std::to_string(pauses.manual.count()) + "us\n";
+  out += "autovacuum_vacuum_cost_limit = " + limit + "\n";
+  out += "autovacuum_vacuum_cost_delay = " + std::to_string(pauses.automatic.count()) + "us\n";
+  return out;
 }
 
 // Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A
 // reload reaches open sessions, too.
 // All contents have one length, so that a change needs no new block.
-Done switch_writes(const std::string& file, const std::string& data_dir, const Space& space,
-                   bool refuse, std::uint64_t wal_limit) {
+Done switch_writes(const std::string& file, const std::string& data_dir, bool refuse,
+                   const std::optional<VacuumPauses>& pauses, std::uint64_t wal_limit) {
   std::string wanted = refuse ? "default_transaction_read_only = on\n" : "";
-  wanted += pace_of_vacuum(space, refuse);
+  if (pauses)
+    wanted += settings_of(*pauses);
   if (wal_limit != 0)
     wanted += "min_wal_size = 32MB\nwal_keep_size = 16MB\nmax_wal_size = " +
               std::to_string(std::min<std::uint64_t>(wal_limit / 2 / kMb, 1024)) + "MB\n";
@@ -143,7 +141,7 @@ void DiskKeeper::look() {
   const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings),
                      now = situation_, before = last_.budget,
                      users_wal = freeing_space_.users_wal(), going = std::exchange(going_, {}),
-                     old_version = last_.old_version,
+                     old_version = last_.old_version, was_slowed = last_.slows_vacuum,
                      time = dump_time(around_.context.now().wall)] {
     for (const supervisor::WayBack way : going)
       give_up(postgres.volume, way);
@@ -169,8 +167,10 @@ void DiskKeeper::look() {
         {out.kept.size, out.kept.unused + held.temporary + last_dump + out.old_version}, false);
     out.budget = budget_of(out.postgres, held, before);
     const bool refuse = out.budget.lacks != 0 || now.others_are_full;
+    const std::optional<VacuumPauses> pauses = vacuum_pauses(out.postgres, refuse, was_slowed);
+    out.slows_vacuum = pauses.has_value();
     const Done switched =
-        switch_writes(file, postgres.volume, out.postgres, refuse, out.budget.wal_limit);
+        switch_writes(file, postgres.volume, refuse, pauses, out.budget.wal_limit);
     out.refuses = refuse && switched;
     if (refuse && !switched)
       out.error = "A disk is full, but writes cannot be refused: " + switched.error();

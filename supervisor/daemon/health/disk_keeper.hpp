@@ -47,6 +47,7 @@ class DiskKeeper {
     std::uint64_t deleted_dumps = 0;         // bytes
     std::map<int, std::uint64_t> temporary;  // by process
     bool refuses = false;
+    bool slows_vacuum = false;
     std::string error;
   };
 

@@ -88,6 +88,28 @@ bool has_margin(const Space& space) {
   return space.free >= std::max(2 * kExhausted, full_mark(space.size) / 3);
 }
 
+std::optional<VacuumPauses> vacuum_pauses(const Space& space, bool refuses_writes,
+                                          bool was_slowed) {
+  using std::chrono::microseconds;
+  constexpr std::uint64_t kCostOfChangedPage = 20;
+  constexpr std::uint64_t kBytesPerPause = kVacuumCostLimit / kCostOfChangedPage * 8192;
+  constexpr microseconds kTimeForMark = seconds(8);          // to write as much as the full mark
+  constexpr microseconds kLongestPause = milliseconds(100);  // PostgreSQL allows no more
+  constexpr microseconds kUsualPauseOfAutovacuum = milliseconds(2);
+
+  const std::uint64_t mark = full_mark(space.size);
+  if (mark == 0)
+    return std::nullopt;
+  // Each change reloads PostgreSQL's settings, so the way back needs more room.
+  const std::uint64_t enough = roomy_mark(space) + (was_slowed ? least_gain(space.size) : 0);
+  if (unused(space) > enough && !refuses_writes)
+    return std::nullopt;
+  const microseconds needed(kBytesPerPause * static_cast<std::uint64_t>(kTimeForMark.count()) /
+                            mark);
+  const microseconds pause = std::min(needed, kLongestPause);
+  return VacuumPauses{.manual = pause, .automatic = std::max(pause, kUsualPauseOfAutovacuum)};
+}
+
 std::uint64_t Holdings::yields() const {
   return temporary + wal - std::min(wal, std::max(kLeastWal, users_wal));
 }

@@ -2,7 +2,9 @@
 // writes do. No I/O.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 
 #include "base/time.hpp"
 
@@ -43,6 +45,17 @@ std::uint64_t room_for_dumps(const Space& space, std::uint64_t held);
 bool has_margin(const Space& space);
 // The nearer the mark, the sooner the next look.
 Duration look_again_after(const Space& space);
+
+// How long VACUUM pauses each time that its work has cost kVacuumCostLimit.
+struct VacuumPauses {
+  std::chrono::microseconds manual;
+  std::chrono::microseconds automatic;
+};
+constexpr int kVacuumCostLimit = 200;
+// VACUUM writes each page that it changes to the WAL, and can outrun the checkpoints that recycle
+// the WAL. A manual VACUUM keeps the pace with which it began, so it is slowed well before writes
+// are refused. Empty if the user's settings apply.
+std::optional<VacuumPauses> vacuum_pauses(const Space& space, bool refuses_writes, bool was_slowed);
 
 // What takes room, and is no data. In bytes.
 struct Holdings {

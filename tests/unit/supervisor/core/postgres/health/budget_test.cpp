@@ -55,5 +55,34 @@ TEST(Budget, FullStandbyStopsWritesOnlyWithoutMargin) {
   }
 }
 
+TEST(VacuumPace, BeginsBeforeWritesAreRefused) {
+  EXPECT_FALSE(vacuum_pauses(with_free(301), false, false));
+  const auto pauses = vacuum_pauses(with_free(300), false, false);
+  ASSERT_TRUE(pauses);
+  EXPECT_EQ(pauses->manual.count(), 6250) << "80 kB for each pause are 100 MB in 8 s";
+  EXPECT_EQ(pauses->automatic, pauses->manual);
+}
+
+TEST(VacuumPace, HoldsWhileOtherDisksAreFull) { EXPECT_TRUE(vacuum_pauses(with_free(1500), true, false)); }
+
+TEST(VacuumPace, EndsOnlyWithMoreRoomThanItBeganWith) {
+  EXPECT_TRUE(vacuum_pauses(with_free(316), false, true)) << "one file of WAL comes and goes";
+  EXPECT_FALSE(vacuum_pauses(with_free(326), false, true));
+}
+
+TEST(VacuumPace, LeavesADiskOfUnknownSizeAlone) { EXPECT_FALSE(vacuum_pauses({}, true, true)); }
+
+// With a pause that PostgreSQL refuses, it would not start.
+TEST(VacuumPace, IsValidAndNeverSpeedsUpAutovacuum) {
+  for (std::uint64_t size = kMb; size < kMb * kMb * 1024; size *= 2) {
+    const auto pauses = vacuum_pauses({.size = size}, true, false);
+    ASSERT_TRUE(pauses) << size;
+    EXPECT_GT(pauses->manual.count(), 0) << size;
+    EXPECT_LE(pauses->manual, milliseconds(100)) << size;
+    EXPECT_GE(pauses->automatic, milliseconds(2)) << size;
+    EXPECT_LE(pauses->automatic, milliseconds(100)) << size;
+  }
+}
+
 }  // namespace
 }  // namespace fluxpg::supervisor::health
