@@ -22,8 +22,8 @@ def transactions_with_id(node):
     return node.sql("SELECT count(backend_xid) FROM pg_stat_activity WHERE usename = 'app'")
 
 
-def start(make_cluster, nodes):
-    cluster = make_cluster(nodes, disk="1G", env=APPLICATION)
+def start(make_cluster, nodes, **variables):
+    cluster = make_cluster(nodes, disk="1G", env={**APPLICATION, **variables})
     primary = cluster.wait_healthy()
     wait_until("the application can log in", lambda: primary.sql("SELECT 1", **APP))
     primary.sql("CREATE TABLE bulk (line text); CREATE TABLE kept AS SELECT 7 AS n", **APP)
@@ -95,21 +95,24 @@ def test_endless_statement_is_ended_before_the_disk_is(make_cluster):
 
 @pytest.mark.parametrize("free, is_full", [(45, True), (100, False)], ids=["full", "nearly_full"])
 def test_vacuum_of_more_than_is_free_does_not_crash_postgres(make_cluster, free, is_full):
-    """After a checkpoint, VACUUM writes each page of the table to the WAL."""
-    _, node = start(make_cluster, 1)
+    """After a checkpoint, VACUUM writes each page of the table to the WAL. The user's costs would let it do so ten times as fast."""
+    _, node = start(make_cluster, 1, POSTGRES_SETTINGS="vacuum_cost_page_dirty=2")
     node.sql("ALTER TABLE bulk SET (autovacuum_enabled = off)", **APP)
     node.sql(insert(250), **APP)
     node.sql("DELETE FROM bulk", **APP)
     node.sql("CHECKPOINT")
-    leave_free(node, free)
+    junk = leave_free(node, free)
     if is_full:
         wait_for_problem(node, "refuses writes")
     wait_until("VACUUM is slowed down", lambda: node.sql("SHOW vacuum_cost_delay") != "0")
+    assert node.sql("SHOW vacuum_cost_page_dirty") == "20"
     with node.connect(**APP) as session:
         session.sql("VACUUM bulk")
         wait_for_writes(session)
     assert "No space left" not in node.log("postgres")
     assert "The disk has run out" not in node.log("updater")
+    junk.unlink()
+    wait_until("the user's costs return", lambda: node.sql("SHOW vacuum_cost_page_dirty") == "2")
 
 
 def test_vacuum_is_not_ended_with_the_writers(make_cluster):

@@ -29,6 +29,7 @@ using supervisor::health::is_low;
 using supervisor::health::is_roomy;
 using supervisor::health::kMb;
 using supervisor::health::kVacuumCostLimit;
+using supervisor::health::kVacuumCostOfChangedPage;
 using supervisor::health::lacking;
 using supervisor::health::last_dumps;
 using supervisor::health::look_again_after;
@@ -51,7 +52,8 @@ WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' 
 
 std::string settings_of(const VacuumPauses& pauses) {
   const std::string limit = std::to_string(kVacuumCostLimit);
-  std::string out = "vacuum_cost_limit = " + limit + "\n";
+  std::string out = "vacuum_cost_page_dirty = " + std::to_string(kVacuumCostOfChangedPage) + "\n";
+  out += "vacuum_cost_limit = " + limit + "\n";
   out += "vacuum_cost_delay = " + std::to_string(pauses.manual.count()) + "us\n";
   out += "autovacuum_vacuum_cost_limit = " + limit + "\n";
   out += "autovacuum_vacuum_cost_delay = " + std::to_string(pauses.automatic.count()) + "us\n";
@@ -69,7 +71,7 @@ Done switch_writes(const std::string& file, const std::string& data_dir, bool re
   if (wal_limit != 0)
     wanted += "min_wal_size = 32MB\nwal_keep_size = 16MB\nmax_wal_size = " +
               std::to_string(std::min<std::uint64_t>(wal_limit / 2 / kMb, 1024)) + "MB\n";
-  constexpr std::size_t kLength = 256;
+  constexpr std::size_t kLength = 512;
   CHECK(wanted.size() <= kLength);
   wanted.resize(kLength, '\n');
   if (read_file(file) == wanted)

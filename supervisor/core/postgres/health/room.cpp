@@ -91,8 +91,8 @@ bool has_margin(const Space& space) {
 std::optional<VacuumPauses> vacuum_pauses(const Space& space, bool refuses_writes,
                                           bool was_slowed) {
   using std::chrono::microseconds;
-  constexpr std::uint64_t kCostOfChangedPage = 20;
-  constexpr std::uint64_t kBytesPerPause = kVacuumCostLimit / kCostOfChangedPage * 8192;
+  constexpr std::uint64_t kBytesPerPause =
+      kVacuumCostLimit / kVacuumCostOfChangedPage * std::uint64_t{8192};
   constexpr microseconds kTimeForMark = seconds(8);          // to write as much as the full mark
   constexpr microseconds kLongestPause = milliseconds(100);  // PostgreSQL allows no more
   constexpr microseconds kUsualPauseOfAutovacuum = milliseconds(2);

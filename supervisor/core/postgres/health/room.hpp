@@ -52,6 +52,7 @@ struct VacuumPauses {
   std::chrono::microseconds automatic;
 };
 constexpr int kVacuumCostLimit = 200;
+constexpr int kVacuumCostOfChangedPage = 20;
 // VACUUM writes each page that it changes to the WAL, and can outrun the checkpoints that recycle
 // the WAL. A manual VACUUM keeps the pace with which it began, so it is slowed well before writes
 // are refused. Empty if the user's settings apply.
