@@ -18,6 +18,8 @@ CREATE INDEX ON items USING hnsw (place vector_l2_ops);
 CREATE INDEX ON items USING ivfflat (place vector_cosine_ops);
 SELECT lo_from_bytea(4711, 'a large object');
 ANALYZE"""
+# A standby's sequences are up to 32 ahead, and any node may lead after a restart of all. setval() sends them the exact value.
+ALIGN_SEQUENCES = "SELECT count(setval(format('%I.%I', schemaname, sequencename), last_value)) FROM pg_sequences"
 ISSUES = f"""{REDMINE_DATA}; Setting.login_required = '0'
 shop = Project.create!(name: 'Shop', identifier: 'shop', is_public: true)
 (1..9).each {{ |n| Issue.create!(project: shop, tracker: Tracker.first, author: User.find(1), subject: "Order #{{n}} is late") }}"""
@@ -42,6 +44,7 @@ def test_redmine_and_all_contents_outlast_it(make_cluster, both_majors, image):
     site = cluster.run_beside(4, "sh", "-ec", REDMINE_STARTS, image=redmine, args=[f"--env=DATABASE_URL={url_of(cluster.standbys()[0])}"])
     wait_until("Redmine answers", lambda: http(f"http://{cluster.subnet}.4/login"))
     run("docker", "exec", "--env=RAILS_ENV=production", "--workdir=/usr/share/redmine", site, "bin/rails", "runner", ISSUES)
+    assert primary.sql(ALIGN_SEQUENCES, **APP) > 0
     shown, dumped = pages(cluster), dump(primary)
 
     # The containers are replaced first, so that the slot is made on the node that is upgraded.
