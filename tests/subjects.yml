@@ -693,6 +693,7 @@ tasks/major-upgrade:
   code: [docs/tasks/major-upgrade.md]
   tests:
     - containers/upgrade/test_in_place.py::test_one_node_as_the_manual_*
+    - containers/upgrade/test_same_answers_after.py::test_indexes_are_rebuilt_*
     - containers/upgrade/test_same_answers_after.py::test_wrong_update_*
 tasks/monitor:
   code: [docs/tasks/monitor.md]
