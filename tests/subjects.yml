@@ -288,10 +288,14 @@ extensions:
 
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:
-  code: [tests/checked/Dockerfile, tests/mutants/Dockerfile, tests/mutants/module.yaml, tests/mutants/pool.yaml]
+  code: [tests/mutants/Dockerfile, tests/mutants/module.yaml, tests/mutants/pool.yaml]
   uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/healing, tests/containers/ports,
          tests/mutants/mutate.py, tests/postgres, "!*.md"]
   tests: [checked]
+
+assertions:
+  code: [tests/checked/Dockerfile]
+  tests: [checked/test_assertions.py]
 
 c-lint:
   uses: [.clang-tidy, database/*.h, database/extension, database/pool, "!*.md"]

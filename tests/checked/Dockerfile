@@ -16,7 +16,7 @@ FROM ${TOOLS} AS server
 ARG PG_MAJOR
 ARG VERSION
 COPY docker/sources /usr/local/src/sources/
-RUN add-packages bison bzip2 flex libicu-dev liblz4-dev libxml2-dev libzstd-dev zlib1g-dev \
+RUN add-packages bison bzip2 flex libicu-dev liblz4-dev libxml2-dev libzstd-dev perl zlib1g-dev \
     && /usr/local/src/sources/unpack postgresql-${PG_MAJOR} /server ${VERSION%+b*} && cd /server \
     && sed -i '/^RollbackAndReleaseCurrentSubTransaction/,/^}/s/== TBLOCK_STARTED);/== TBLOCK_END || s->blockState &/' \
       src/backend/access/transam/xact.c \
