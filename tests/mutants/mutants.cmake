@@ -12,7 +12,6 @@ list(TRANSFORM mutated_files PREPEND ${copies}/ OUTPUT_VARIABLE written)
 add_custom_command(OUTPUT ${written} ${copies}/list.inc COMMAND ${mutate} ${copies}
                    DEPENDS ${mutated_files} ${tables} ${CMAKE_CURRENT_LIST_DIR}/mutate.py COMMENT "Writing the mutants" VERBATIM)
 add_custom_target(write-mutants DEPENDS ${copies}/list.inc)
-add_dependencies(tests-tidy write-mutants)  # clang-tidy reads list.inc
 
 fluxpg_module(fluxpg_mutant_list ${CMAKE_CURRENT_LIST_DIR}/list.cpp)
 target_include_directories(fluxpg_mutant_list PRIVATE ${copies})
@@ -78,6 +77,8 @@ function(fluxpg_link_again program name)
 endfunction()
 
 if(FLUXPG_TESTS)
+  add_dependencies(tests-tidy write-mutants)  # clang-tidy reads list.inc
+
   # The unit tests run the product's own sources. tests/sim/mutants.py runs them again as PROGRAM-mutants.
   foreach(test discovery_test gossip_core_test health_test life_test router_test supervisor_test upgrade_test verdict_test)
     fluxpg_link_again(${test} ${test}-mutants ${CMAKE_CURRENT_LIST_DIR}/from_environment.cpp)
