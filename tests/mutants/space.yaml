@@ -81,6 +81,14 @@
       text: unused(space) > enough
       becomes: true || unused(space) > enough
 
+- name: vacuum-pace-flaps
+  what: ends VACUUM's slow pace at the mark where it began, so each file of WAL reloads PostgreSQL's settings
+  test: supervisor_test VacuumPace.EndsOnlyWithMoreRoomThanItBeganWith
+  changes:
+    - file: supervisor/core/postgres/health/room.cpp
+      text: (`was_slowed` ? least_gain(space.size)
+      becomes: false
+
 - name: hastens-autovacuum
   what: lets autovacuum write faster than usual on a large disk that is nearly full
   test: supervisor_test VacuumPace.IsValidAndNeverSpeedsUpAutovacuum
