@@ -5,14 +5,16 @@ import shutil
 import socket
 import subprocess
 import threading
+import time
 
-from applications import APP_VARIABLES, make_table
+from applications import APP, APP_VARIABLES, make_table
 from cluster import ROOT, http
 from manual.reader import variables
 from waiting import NOT_YET, run, wait_until
 
 FOLDER = ROOT / "build/n8n"
 PROGRAM = FOLDER / "node_modules/n8n/bin/n8n"
+DEFAULT_PING_TIMEOUT = 5  # seconds
 # Without these, n8n calls its makers.
 QUIET = dict.fromkeys(["N8N_DIAGNOSTICS_ENABLED", "N8N_VERSION_NOTIFICATIONS_ENABLED", "N8N_TEMPLATES_ENABLED",
                        "N8N_LICENSE_AUTO_RENEW_ENABLED", "N8N_COMMUNITY_PACKAGES_ENABLED", "N8N_VERIFIED_PACKAGES_ENABLED",
@@ -54,15 +56,17 @@ def test_n8n_answers_every_webhook_through_switchovers(make_cluster, tmp_path):
     run(PROGRAM, "import:workflow", f"--input={tmp_path}/workflow.json", env=environment, timeout=900)
     run(PROGRAM, "publish:workflow", "--id=order", env=environment, timeout=900)
 
-    answered, errors, stopped = [], [], threading.Event()
+    answered, waits, errors, stopped = [], [], [], threading.Event()
 
     def call():
         return json.loads(http(f"http://127.0.0.1:{port}/webhook/order?n={len(answered)}"))["query"]["n"] == str(len(answered))
 
     def keep_calling():
         while not stopped.wait(0.2):
+            began = time.monotonic()
             try:
                 answered.append(call())
+                waits.append(time.monotonic() - began)
             except (*NOT_YET, ValueError, KeyError) as error:
                 errors.append(error)
 
@@ -73,7 +77,10 @@ def test_n8n_answers_every_webhook_through_switchovers(make_cluster, tmp_path):
             caller.start()
             for _ in range(3):
                 old = cluster.wait_healthy()
-                cluster.nodes[0].exec("fluxpgctl", "switchover")
+                # The switchover waits for this transaction, so the pause outlasts n8n's default limit for its pings.
+                with cluster.nodes[0].connect(port=6432, **APP) as session:
+                    session.sql("BEGIN; INSERT INTO t VALUES (1)")
+                    cluster.nodes[0].exec("fluxpgctl", "switchover")
                 assert cluster.primary() is not old
                 goal = len(answered) + 20
                 wait_until("more webhooks are answered", lambda: len(answered) >= goal or errors)
@@ -82,6 +89,7 @@ def test_n8n_answers_every_webhook_through_switchovers(make_cluster, tmp_path):
         finally:
             stopped.set()
             n8n.kill()
-    print(f"{len(answered)} webhooks were answered")
+    print(f"{len(answered)} webhooks were answered, the slowest after {max(waits):.1f} s")
     assert errors == [] and all(answered)
+    assert max(waits) > DEFAULT_PING_TIMEOUT, "no pause was long enough to test DB_PING_TIMEOUT_MS"
     assert cluster.primary().sql("SELECT count(*) FROM execution_entity", dbname="appdb") >= len(answered)
