@@ -317,6 +317,9 @@ bool Replication::must_yield(std::size_t host, const PatroniKeys& keys,
 
 bool Replication::may_go_on_alone(std::size_t host) {
   Node& node = nodes_[host];
+  const Duration blind_for = sim_.now() - std::exchange(node.looked_for_standbys_at, sim_.now());
+  if (blind_for > kTtl && obeys(PatroniRule::kCountsOnlyWatchedTime))
+    node.alone_since = kNever;
   node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
   if (!node.senders.empty() || seen_.options().strict)
     return false;

@@ -11,6 +11,7 @@ namespace fluxpg::simulation {
 enum class PatroniRule : std::uint8_t {
   kPositionOnDisk,
   kWaitsForStandbys,
+  kCountsOnlyWatchedTime,
   kCandidateNeedsVotes,
   kTimelineIsClaimed,
   kVoterIsDetached,
@@ -29,6 +30,8 @@ inline constexpr PatroniMutant kPatroniMutants[] = {
      "Patroni reports only the replayed WAL of a standby that has restarted"},
     {"goes-on-alone-at-once", PatroniRule::kWaitsForStandbys,
      "Patroni lets a primary acknowledge commits as soon as it has no standby"},
+    {"counts-unwatched-time", PatroniRule::kCountsOnlyWatchedTime,
+     "Patroni assumes that no standby has streamed while its loop stood still"},
     {"candidate-needs-no-votes", PatroniRule::kCandidateNeedsVotes,
      "Patroni promotes the candidate of a switchover without votes"},
     {"uses-a-timeline-twice", PatroniRule::kTimelineIsClaimed,

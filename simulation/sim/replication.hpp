@@ -251,6 +251,7 @@ class Replication {
     std::int64_t raced_under = 0;  // revision of /sync
     TimePoint races_since{};
     TimePoint alone_since = kNever;
+    TimePoint looked_for_standbys_at{};
     TimePoint seen_at{};                           // when it last renewed its member key
     std::map<std::string, std::string> addresses;  // of the other nodes, from /etc/hosts
   };

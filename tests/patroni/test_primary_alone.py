@@ -36,6 +36,21 @@ class RandomHistories(unittest.TestCase):
         for seed in range(90):
             self.assertTrue(30 <= (self.seconds_until_alone(seed) or 0) <= 45, f"seed {seed}")
 
+    def test_time_in_which_the_loop_stood_still_does_not_count(self):
+        primary = Primary(1)
+        primary.time_passes = lambda: None
+        loop = patroni_of(primary)
+        for _ in range(5):
+            loop()
+        primary.streaming = set()
+        loop()
+        clock[0] += 35  # a standby may have streamed for all of this time
+        looks_again_at = clock[0]
+        for _ in range(10):
+            began = clock[0]
+            loop()
+            self.assertEqual(primary.setting == "", began - looks_again_at >= 30)
+
     def test_strict_primary_never_goes_on_alone(self):
         for seed in range(90):
             self.assertIsNone(self.seconds_until_alone(seed, synchronous_mode_strict=True), f"seed {seed}")
