@@ -28,6 +28,8 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.placement = options_.placement;
   if (replication_)
     config.upgrade = replication_->upgrade_settings(index);
+  if (options_.setup_steps)
+    config.setup = options_.setup_steps();
   config.gossip = options_.gossip;
   config.listing = options_.listing;
   config.listing.from_nodes = has_own_list();

@@ -50,6 +50,11 @@ void Simulation::perform(std::size_t index, const supervisor::WriteHosts& action
     replication_->write_hosts(index, action);
 }
 
+void Simulation::perform(std::size_t index, const supervisor::RunSetupStep& action) {
+  if (options_.run_setup_step)
+    options_.run_setup_step(index, action.name);
+}
+
 void Simulation::open_database(std::size_t index, std::uint64_t run) {
   Host& host = hosts_[index];
   if (!host.patroni || host.patroni_runs != run)

@@ -54,6 +54,9 @@ struct Options {
   // Called when an agent's upgrade enters a stage.
   std::function<void(std::size_t host, const supervisor::UpgradeReport& report)> at_upgrade_stage =
       {};
+  // For tests of the first set-up: its steps as a starting daemon finds them, and what runs one.
+  std::function<std::vector<supervisor::SetupStep>()> setup_steps = {};
+  std::function<void(std::size_t host, const std::string& name)> run_setup_step = {};
 };
 
 struct Violation {
@@ -266,7 +269,7 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::RouteClients&) { (void)host; }
   void perform(std::size_t host, const supervisor::Say& action);
   void perform(std::size_t host, const supervisor::SwitchOver& action);
-  void perform(std::size_t host, const supervisor::RunSetupStep&) { (void)host; }
+  void perform(std::size_t host, const supervisor::RunSetupStep& action);
   void perform(std::size_t host, const supervisor::EndWalReceiver& action);
   void perform(std::size_t host, const supervisor::RestartPostgres& action);
   void perform(std::size_t host, const supervisor::RestartPrograms& action);

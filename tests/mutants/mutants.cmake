@@ -94,7 +94,7 @@ if(FLUXPG_TESTS)
   add_dependencies(tests-sim fluxpg-sim-of-sources)
 
   # These simulate whole clusters, and only the copy of the cores is optimised.
-  foreach(test life_test sim_test upgrade_test)
+  foreach(test dumps_test life_test setup_test sim_test upgrade_test)
     fluxpg_link_mutants(${test})
   endforeach()
 endif()

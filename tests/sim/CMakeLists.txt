@@ -1,6 +1,8 @@
 fluxpg_test(sim_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES founding_test.cpp eviction_test.cpp decision_test.cpp joining_test.cpp recovery_test.cpp remover_test.cpp chaos_test.cpp
   commit_check_test.cpp fault_test.cpp moved_volumes_test.cpp policy_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
 fluxpg_test(upgrade_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES upgrade_test.cpp)
+fluxpg_test(setup_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES setup_test.cpp)
+fluxpg_test(dumps_test sim TIMEOUT 600 LINK fluxpg_health SOURCES dumps_test.cpp)
 fluxpg_test(life_test sim TIMEOUT 900 LINK fluxpg_life SOURCES life_test.cpp)
 add_test(NAME Sim.LivesNeedNoPerson COMMAND fluxpg-sim lives --seeds 1-6)
 add_test(NAME Sim.LivesOutlastLyingBackends COMMAND fluxpg-sim lives --lies --seeds 7-10)
@@ -19,7 +21,7 @@ fluxpg_script_test(Sim.ExcusesAreCountedAndDocumented sim 60 ${CMAKE_CURRENT_SOU
 # Builds fluxpg-sim four more times, which can take more than 40 minutes on two slow cores.
 fluxpg_script_test(Sim.SameHashWithOtherCompilers fuzz 7200 ${CMAKE_CURRENT_SOURCE_DIR}/same_hash.py)
 add_dependencies(tests-fuzz fluxpg-sim)  # the reference of that comparison
-fluxpg_script_test(Sim.RunsReachMostLines fuzz 2400 ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)
+fluxpg_script_test(Sim.RunsReachMostLines fuzz 7200 ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)
 # Takes minutes on two idle cores. tests/run runs it as part of the tier sim.
 fluxpg_script_test(Sim.FirstSeedsHaveNoViolation seeds 5000 ${CMAKE_CURRENT_SOURCE_DIR}/many_seeds.py)
 # For the quick tests.

@@ -1,0 +1,255 @@
+// Weeks of nightly dumps with random faults. Each node runs the daemon's DumpKeeper, which is not a part of the agent. So these runs
+// need no etcd and no gossip, and can take steps of minutes.
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+#include "supervisor/core/postgres/health/dump_keeper.hpp"
+
+namespace fluxpg::supervisor::health {
+
+namespace {
+
+using std::chrono::days;
+using std::chrono::hours;
+using Server = DumpFacts::Server;
+
+constexpr Duration kStep = minutes(5);
+constexpr Duration kTimeOfCalendar = days(20'000);
+constexpr std::uint64_t kVolume = 20'000 * kMb;
+constexpr std::uint64_t kUsualData = 5000 * kMb;
+constexpr std::uint64_t kUsualDump = 100 * kMb;
+constexpr std::ptrdiff_t kPromisedCopies = 5;
+
+// Each lasts for a while on one node.
+enum class Ailment : std::uint8_t { kServerDown, kCutOff, kTasksFail, kDumpsLackRows, kDumpsAreLarge, kDiskFills, kClockIsWrong };
+constexpr std::uint64_t kAilments = static_cast<std::uint64_t>(Ailment::kClockIsWrong) + 1;
+
+// The truth about a dump, which is the same for all its copies.
+struct Content {
+  std::uint64_t size = 0;
+  TimePoint taken;
+  std::string flaw;
+};
+
+struct Node {
+  NodeId id;
+  DumpKeeper keeper;
+  DumpShelf shelf = {};
+  std::set<DumpTime> rotten = {};  // files that are damaged, whether or not the node knows it
+  DumpPlan plan = {};
+  std::optional<DumpTime> task = {};
+  bool verifies = false;
+  TimePoint task_ends = {};
+  std::map<Ailment, TimePoint> ails_until = {};
+  std::uint64_t data_when_filled = 0;
+  Duration error_of_clock = {};
+};
+
+class DumpsRun {
+ public:
+  // A wrong clock gives dumps wrong names, and then no node can tell which one is the newest. So only odd seeds have wrong clocks.
+  explicit DumpsRun(std::uint64_t seed) : random_(seed), every_(hours(seed % 3 == 0 ? 6 : 24)), has_wrong_clocks_(seed % 2 == 1) {
+    for (std::uint64_t count = 1 + random_.below(9); count > 0; --count) nodes_.push_back(new_node());
+  }
+
+  void run_with_faults(Duration time) {
+    for (const TimePoint end = now_ + time; now_ < end && !testing::Test::HasFailure();) {
+      inject_fault(nodes_[random_.below(nodes_.size())]);
+      run_for(random_.below(hours(12)));
+    }
+    for (Node& node : nodes_) node.ails_until.clear();
+  }
+
+  void run_for(Duration time) {
+    for (const TimePoint end = now_ + time; now_ < end; now_ += kStep) {
+      for (Node& node : nodes_) step(node);
+    }
+  }
+
+  // Between two dumps, the primary and enough other nodes have the last one, and nobody works or warns.
+  void expect_rest() {
+    const std::int64_t period = dump_period(dump_time(clocks(primary()).wall), every_);
+    while (dump_period(dump_time(clocks(primary()).wall), every_) == period) run_for(kStep);
+    run_for(every_ / 2);
+    const DumpTime newest = primary().plan.newest;
+    ASSERT_TRUE(has_good_copy(primary(), newest));
+    EXPECT_LT(now_ - contents_.at(newest).taken, every_);
+    const auto copies = std::ranges::count_if(nodes_, [&](const Node& node) { return has_good_copy(node, newest); });
+    EXPECT_GE(copies, std::min(std::ssize(nodes_), kPromisedCopies));
+    for (const Node& node : nodes_) {
+      EXPECT_EQ(node.plan.report.trouble, "");
+      EXPECT_FALSE(node.task && !node.verifies) << "a node still makes or copies a dump";
+    }
+  }
+
+  std::uint64_t deletions() const { return deletions_; }
+
+ private:
+  Node new_node() {
+    NodeId id;
+    for (std::uint8_t& byte : id.bytes) byte = static_cast<std::uint8_t>(random_.next());
+    return {id, DumpKeeper(id, every_)};
+  }
+
+  Node& primary() { return nodes_[primary_]; }
+  bool ails(const Node& node, Ailment ailment) const { return node.ails_until.contains(ailment) && now_ < node.ails_until.at(ailment); }
+  bool hears(const Node& node, const Node& other) const {
+    return &node != &other && !ails(node, Ailment::kCutOff) && !ails(other, Ailment::kCutOff);
+  }
+  Now clocks(const Node& node) const {
+    Now now;
+    now.boot = now_;
+    now.wall += kTimeOfCalendar + now_.time_since_epoch() + (ails(node, Ailment::kClockIsWrong) ? node.error_of_clock : Duration{});
+    return now;
+  }
+  Space space_of(const Node& node) const {
+    const std::uint64_t used = (ails(node, Ailment::kDiskFills) ? node.data_when_filled : kUsualData) + node.shelf.bytes();
+    return {kVolume, kVolume - std::min(kVolume, used), 0};
+  }
+  Server server_of(const Node& node) const {
+    if (ails(node, Ailment::kServerDown)) return Server::kDown;
+    if (&node == &nodes_[primary_]) return Server::kPrimary;
+    return hears(node, nodes_[primary_]) && !ails(nodes_[primary_], Ailment::kServerDown) ? Server::kStandby : Server::kLoneStandby;
+  }
+  bool has_good_copy(const Node& node, DumpTime time) const {
+    return node.shelf.whole.contains(time) && !node.rotten.contains(time) && contents_.at(time).flaw.empty();
+  }
+
+  void inject_fault(Node& node) {
+    switch (random_.below(8)) {
+      case 0:  // the host leaves for good, and Flux installs the app on another one
+        node = new_node();
+        break;
+      case 1:  // the daemon restarts
+        node.keeper = DumpKeeper(node.id, every_);
+        node.task.reset();
+        break;
+      case 2:
+        primary_ = random_.below(nodes_.size());
+        break;
+      case 3:
+        for (const auto& [time, size] : node.shelf.whole) {
+          if (random_.below(3) == 0) node.rotten.insert(time);
+        }
+        break;
+      default:
+        node.data_when_filled = kVolume - random_.below(5000) * kMb;
+        node.error_of_clock = (random_.below(2) == 0 ? 1 : -1) * hours(1 << random_.below(14));
+        node.ails_until[static_cast<Ailment>(random_.below(has_wrong_clocks_ ? kAilments : kAilments - 1))] =
+            now_ + minutes(10 << random_.below(11));
+    }
+  }
+
+  // In the order of the daemon's services.
+  void step(Node& node) {
+    const Now now = clocks(node);
+    if (node.task && now_ >= node.task_ends) node.keeper.ended(now, end_task(node, *std::exchange(node.task, std::nullopt)));
+    remove(node, dumps_in_the_way(node.shelf, space_of(node), dump_time(now.wall)));
+
+    DumpFacts facts{.server = server_of(node), .is_on = true, .space = space_of(node), .shelf = node.shelf, .others = {}};
+    for (const Node& other : nodes_) {
+      if (hears(node, other)) facts.others[other.id] = other.plan.report;
+    }
+    node.plan = node.keeper.look(now, facts);
+    remove(node, node.plan.expired);
+    if (!node.plan.task) return;
+    EXPECT_FALSE(node.task) << "a node begins a task while its last one still runs";
+    node.task = node.plan.task;
+    node.verifies = node.plan.verifies;
+    node.task_ends = now_ + random_.below(3 * kStep);
+  }
+
+  // Returns the error, as the program in database/tools/fluxpg/backup/dumps does.
+  std::string end_task(Node& node, DumpTime task) {
+    const DumpTime time = dump_time(clocks(node).wall);
+    if (ails(node, Ailment::kTasksFail)) return "the disk reports an error";
+    if (node.verifies) {
+      if (!node.shelf.whole.contains(task)) return "the dump was deleted meanwhile";
+      node.shelf.notes[task] = {time, node.rotten.contains(task), contents_.at(task).flaw};
+      return "";
+    }
+    if (task != kUnfinishedDump) {
+      const auto serves = [&](const Node& other) {
+        return hears(node, other) && other.plan.report.dumps.contains(task) && !other.rotten.contains(task);
+      };
+      return std::ranges::any_of(nodes_, serves) ? store(node, task, true) : "no node has an intact copy";
+    }
+    if (server_of(node) < Server::kStandby) return "the stream has ended";
+    // Two nodes that end in the same step would give their dumps the same name.
+    DumpTime name = time;
+    while (contents_.contains(name)) --name;
+    const std::uint64_t size = ails(node, Ailment::kDumpsAreLarge) ? (1 + random_.below(2500)) * kMb : kUsualDump;
+    contents_[name] = {size, now_, ails(node, Ailment::kDumpsLackRows) ? "a table may lack rows" : ""};
+    const std::string error = store(node, name, false);
+    return error.empty() ? contents_.at(name).flaw : error;
+  }
+
+  // As shelf.py does: nothing goes unless the new dump then fits, and no better one, and for a copy no newer one.
+  std::string store(Node& node, DumpTime time, bool is_copy) {
+    const Content& content = contents_.at(time);
+    DumpShelf after = node.shelf;
+    after.whole[time] = content.size;
+    std::vector<DumpTime> candidates;
+    for (const auto& [other, size] : node.shelf.of_grade(DumpGrade::kDamaged)) candidates.push_back(other);
+    candidates.insert(candidates.end(), node.plan.expendable.begin(), node.plan.expendable.end());
+    std::vector<DumpTime> going;
+    for (const DumpTime other : candidates) {
+      const bool is_better = !content.flaw.empty() && node.shelf.grade(other) > DumpGrade::kFlawed;
+      if (after.bytes() <= node.plan.room || other == time || is_better || (is_copy && other > time)) continue;
+      after.whole.erase(other);
+      going.push_back(other);
+    }
+    if (after.bytes() > node.plan.room) return "the dump does not fit";
+    node.shelf.whole[time] = content.size;
+    node.shelf.notes[time] = {dump_time(clocks(node).wall), false, content.flaw};
+    node.rotten.erase(time);
+    remove(node, going);
+    return "";
+  }
+
+  void remove(Node& node, const std::vector<DumpTime>& times) {
+    for (const DumpTime time : times) {
+      const bool was_good = node.shelf.grade(time) == DumpGrade::kGood;
+      deletions_ += node.shelf.whole.erase(time);
+      node.shelf.notes.erase(time);
+      node.rotten.erase(time);
+      if (was_good) check_deletion(node, time);
+    }
+  }
+
+  // The invariant: a good dump goes only if the node keeps a later good one, or if enough other nodes do.
+  void check_deletion(const Node& node, DumpTime gone) const {
+    const auto has_successor = [&](const Node& holder) {
+      return std::ranges::any_of(holder.shelf.of_grade(DumpGrade::kGood), [&](const auto& dump) {
+        return has_wrong_clocks_ || contents_.at(dump.first).taken >= contents_.at(gone).taken;
+      });
+    };
+    EXPECT_TRUE(has_successor(node) || std::ranges::count_if(nodes_, has_successor) >= kPromisedCopies)
+        << "a node has deleted its last way back, after " << now_.time_since_epoch() / hours(1) << " hours";
+  }
+
+  Random random_;
+  const Duration every_;
+  const bool has_wrong_clocks_;
+  TimePoint now_{};
+  std::vector<Node> nodes_;
+  std::size_t primary_ = 0;
+  std::map<DumpTime, Content> contents_;
+  std::uint64_t deletions_ = 0;
+};
+
+TEST(Dumps, SurviveRandomFaults) {
+  const char* wanted = std::getenv("FLUXPG_DUMPS_SEEDS");
+  for (std::uint64_t seed = 1; seed <= (wanted == nullptr ? 40 : std::stoull(wanted)) && !HasFailure(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    DumpsRun run(seed);
+    run.run_with_faults(days(20));
+    run.run_for(days(9));  // a damaged file causes a warning until it expires
+    run.expect_rest();
+    EXPECT_GT(run.deletions(), 0U);
+  }
+}
+
+}  // namespace
+
+}  // namespace fluxpg::supervisor::health
