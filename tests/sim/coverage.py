@@ -3,10 +3,10 @@
 
 usage: coverage.py [--at-least PERCENT] [--missed] [-- OPTIONS OF fluxpg-sim run]
 
-Without options it plays the default run, a tenth as many seeds with NODES and with clients, and the major upgrades of
-upgrade_test, which also fail each step on purpose.
+Without options it plays the default run, a tenth as many seeds with NODES and with clients, some lives on Flux, and one seed of each
+scenario. It also runs the simulations of what random runs leave out: upgrades that fail at each step, the first set-up, and dumps.
 
-Builds both programs with instrumentation in build/coverage. Exits with 1 if the total is below PERCENT.
+Builds the programs with instrumentation in build/coverage. Exits with 1 if the total is below PERCENT.
 The parsers of the Flux API are tested in tests/unit/discovery.
 """
 import argparse
@@ -20,12 +20,15 @@ import subprocess
 import sys
 import tempfile
 
+from same_hash import SCENARIOS, runs_in
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", ROOT / "build")) / "coverage"
 MODULES = ("gossip/core", "gossip/verdict", "discovery", "supervisor/core/record",
            *(f"supervisor/core/{name}" for name in ("interface", "observation", "etcd", "postgres", "agent")))
 WITH_OWN_LIST = ["--list", "names", "--seeds", "1-40"]
 WITH_CLIENTS = ["--clients", "--seeds", "1-40"]
+SIMULATING_TESTS = ["upgrade_test", "setup_test", "dumps_test"]
 
 
 def must(command, **more):
@@ -38,10 +41,20 @@ def must(command, **more):
 def build():
     must(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DFLUXPG_TESTS=ON", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_COMPILER=g++",
           "-DCMAKE_CXX_FLAGS=-O1 --coverage -fprofile-update=atomic -DNDEBUG"])
-    must(["cmake", "--build", BUILD, "--target", "fluxpg-sim", "upgrade_test"])
+    must(["cmake", "--build", BUILD, "--target", "fluxpg-sim", *SIMULATING_TESTS])
     for old in BUILD.rglob("*.gcda"):
         old.unlink()
     return BUILD / "bin" / "fluxpg-sim"
+
+
+def play_further_runs(program):
+    print(must([program, "lives", "--seeds", "1-6"]).splitlines()[-1])
+    scenarios = [path for path in sorted(SCENARIOS.rglob("*.yaml")) if "sim" in runs_in(path)]
+    for path in scenarios:
+        must([program, "run", "--scenario", path, "--seeds", "1"])
+    print(f"{len(scenarios)} scenarios were played")
+    for name in SIMULATING_TESTS:
+        print(name, must([program.with_name(name)]).splitlines()[-1])
 
 
 def module_of(path):
@@ -79,7 +92,7 @@ def main():
     for options in [wanted.options] if wanted.options else [[], WITH_OWN_LIST, WITH_CLIENTS]:
         print(must([program, "run", *options]).splitlines()[-1])
     if not wanted.options:
-        print(must([program.with_name("upgrade_test")]).splitlines()[-1])
+        play_further_runs(program)
     found = counts()
     modules = {module: [0, 0] for module in MODULES}
     for path, lines in sorted(found.items()):
