@@ -14,6 +14,7 @@ constexpr Duration kLoopWait = seconds(5);
 constexpr Duration kRetryTimeout = seconds(5);
 constexpr Duration kStandbyPatience = seconds(30);
 constexpr Duration kUnreachablePatience = minutes(2);
+constexpr int kMostRepeatedWaits = 2;
 
 using supervisor::Standing;
 
@@ -318,8 +319,13 @@ bool Replication::must_yield(std::size_t host, const PatroniKeys& keys,
 bool Replication::may_go_on_alone(std::size_t host) {
   Node& node = nodes_[host];
   const Duration blind_for = sim_.now() - std::exchange(node.looked_for_standbys_at, sim_.now());
-  if (blind_for > kTtl && obeys(PatroniRule::kCountsOnlyWatchedTime))
-    node.alone_since = kNever;
+  if (node.alone_since == kNever) {
+    node.repeated_waits = 0;
+  } else if (blind_for > 2 * kLoopWait && node.repeated_waits < kMostRepeatedWaits &&
+             obeys(PatroniRule::kCountsOnlyWatchedTime)) {
+    node.alone_since = sim_.now();
+    ++node.repeated_waits;
+  }
   node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
   if (!node.senders.empty() || seen_.options().strict)
     return false;

@@ -252,6 +252,7 @@ class Replication {
     TimePoint races_since{};
     TimePoint alone_since = kNever;
     TimePoint looked_for_standbys_at{};
+    int repeated_waits = 0;
     TimePoint seen_at{};                           // when it last renewed its member key
     std::map<std::string, std::string> addresses;  // of the other nodes, from /etc/hosts
   };

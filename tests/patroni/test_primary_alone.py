@@ -36,20 +36,35 @@ class RandomHistories(unittest.TestCase):
         for seed in range(90):
             self.assertTrue(30 <= (self.seconds_until_alone(seed) or 0) <= 45, f"seed {seed}")
 
-    def test_time_in_which_the_loop_stood_still_does_not_count(self):
+    def lone_primary(self):
+        """Returns a primary whose loop has found no standby for 25 s, and that loop."""
         primary = Primary(1)
         primary.time_passes = lambda: None
         loop = patroni_of(primary)
         for _ in range(5):
             loop()
         primary.streaming = set()
-        loop()
-        clock[0] += 35  # a standby may have streamed for all of this time
-        looks_again_at = clock[0]
-        for _ in range(10):
-            began = clock[0]
+        for _ in range(5):
             loop()
-            self.assertEqual(primary.setting == "", began - looks_again_at >= 30)
+        return primary, loop
+
+    def test_wait_begins_again_after_the_loop_has_stood_still(self):
+        for hang in (6, 17, 35, 600):
+            primary, loop = self.lone_primary()
+            clock[0] += hang  # a standby may have streamed for all of this time
+            looks_again_at = clock[0]
+            for _ in range(10):
+                began = clock[0]
+                loop()
+                self.assertEqual(primary.setting == "", began - looks_again_at >= 30, f"after a hang of {hang} s")
+
+    def test_wait_ends_although_the_loop_is_always_late(self):
+        primary, loop = self.lone_primary()
+        for _ in range(4):
+            self.assertNotEqual(primary.setting, "")
+            clock[0] += 20
+            loop()
+        self.assertEqual(primary.setting, "")
 
     def test_strict_primary_never_goes_on_alone(self):
         for seed in range(90):

@@ -20,7 +20,6 @@ logging.disable(logging.CRITICAL)
 class Primary:
     """The primary's PostgreSQL and the key /sync, as Patroni sees them. Commits are numbers."""
     name, state, loop_wait, supports_multiple_sync, supports_quorum_commit = "primary", "running", 5, True, True
-    ttl = 20
 
     def __init__(self, seed):
         self.random = random.Random(seed)
