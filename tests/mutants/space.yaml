@@ -198,8 +198,16 @@
   test: supervisor_test NightlyDumps.DamagedCopyIsFoundAndReplaced
   changes:
     - file: supervisor/core/postgres/health/dump_keeper.cpp
-      text: if (is_due && `!rests(now, time)`)
+      text: if (is_due && `!rests(now, time)` &&
       becomes: false
+
+- name: rereads-instead-of-copying
+  what: reads a damaged dump again whenever its rest ends, and so never replaces it
+  test: supervisor_test NightlyDumps.DamagedCopyIsReplacedAfterDaysOfFailedCopies
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: "`!awaits_copy`"
+      becomes: true
 
 - name: gives-up-way-back-in-vain
   what: deletes the last way back although that keeps no write going

@@ -122,7 +122,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
       facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
   plan.report.is_ready = is_able && is_calm && !rests(now, kUnfinishedDump);
   if (is_able) {
-    plan.task = to_verify(now, facts.shelf);
+    plan.task = to_verify(now, facts.shelf, all);
     plan.verifies = plan.task.has_value();
     if (!plan.task)
       plan.task = is_due && plan.report.is_ready && has_turn(facts)
@@ -186,14 +186,17 @@ bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
 }
 
 // The newest one that is due. A damaged file is read again, too, because the fault may have been
-// the reader's.
-std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& shelf) const {
+// the reader's. But not if another node has that dump: reading and copying share one rest, so a
+// daily reading could put the copy off for ever.
+std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& shelf,
+                                              const Dumps& all) const {
   std::optional<DumpTime> found;
   for (const auto& [time, size] : shelf.whole) {
     const DumpTime age =
         dump_time(now.wall) - (shelf.notes.contains(time) ? shelf.notes.at(time).verified_at : 0);
     const bool is_due = age < 0 || age >= kDumpsAreVerifiedEvery / seconds(1);
-    if (is_due && !rests(now, time))
+    const bool awaits_copy = shelf.grade(time) == DumpGrade::kDamaged && all.contains(time);
+    if (is_due && !rests(now, time) && !awaits_copy)
       found = time;
   }
   return found;

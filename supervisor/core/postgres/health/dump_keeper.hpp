@@ -68,7 +68,7 @@ class DumpKeeper {
   bool rests(const Now& now, DumpTime task) const;
   bool needs_copy(const DumpFacts& facts, DumpTime time) const;
   bool has_turn(const DumpFacts& facts) const;
-  std::optional<DumpTime> to_verify(const Now& now, const DumpShelf& shelf) const;
+  std::optional<DumpTime> to_verify(const Now& now, const DumpShelf& shelf, const Dumps& all) const;
   std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all,
                                   const DumpPlan& plan) const;
   std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all,

@@ -173,6 +173,16 @@ TEST_F(NightlyDumps, DamagedCopyIsFoundAndReplaced) {
   EXPECT_EQ(hosts[0].plan.report.trouble, "");
 }
 
+TEST_F(NightlyDumps, DamagedCopyIsReplacedAfterDaysOfFailedCopies) {
+  run(hours(1));
+  hosts[0].rotten = hosts[0].plan.newest;
+  hosts[0].fault = "no node that has it answers";
+  run(hours(24 * 3));
+  hosts[0].fault = "";
+  run(hours(25));
+  EXPECT_EQ(hosts[0].rotten, 0);
+}
+
 TEST_F(NightlyDumps, DamagedOneIsNotPromised) {
   hosts.erase(hosts.begin() + 1, hosts.end());
   run(hours(1));
