@@ -96,6 +96,14 @@
       text: if (`is_stopped(progress, steps)`)
       becomes: false
 
+- name: setup-forgets-begun-content
+  what: records an interrupted setup file as the next primary sees it, so the same content can run again
+  test: supervisor_test SetupProgress.InterruptionNamesTheContentThatWasBegun
+  changes:
+    - file: supervisor/core/postgres/database/database_setup.cpp
+      text: "`!has_begun_content`"
+      becomes: true
+
 - name: fails-over-unasked
   what: replaces a primary although its etcd or Patroni answers
   test: supervisor_test FailoverTest.PrimaryStaysWhileItsEtcdOrPatroniAnswers

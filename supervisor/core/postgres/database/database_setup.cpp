@@ -35,9 +35,12 @@ SetupProgress fail(SetupProgress progress, const std::vector<SetupStep>& steps, 
   // There is room for one failure, and a file whose failure is forgotten would run again.
   if (is_stopped(progress, steps))
     return progress;
+  // Earlier releases do not record what they begin, so this node's file must stand for it.
+  const bool has_begun_content = progress.failed.empty() && !progress.content.empty();
   const SetupStep* step = find(steps, name);
+  if (!has_begun_content)
+    progress.content = step == nullptr ? "" : step->content;
   progress.failed = name;
-  progress.content = step == nullptr ? "" : step->content;
   progress.error = std::move(error);
   std::erase_if(progress.done, [&](const std::string& each) { return is_repeatable(steps, each); });
   return progress;
@@ -69,7 +72,7 @@ std::optional<SetupProgress> next_progress(SetupProgress progress,
     if (own && !work.error->empty())
       return fail(std::move(progress), steps, *work.error);
     if (own) {
-      if (progress.failed == progress.running)
+      if (progress.failed.empty() || progress.failed == progress.running)
         progress.failed = progress.content = progress.error = "";
       progress.done.push_back(std::exchange(progress.running, ""));
       return progress;
@@ -89,6 +92,12 @@ std::optional<SetupProgress> next_progress(SetupProgress progress,
   }
   if (!next->repeatable && is_stopped(progress, steps))
     return std::nullopt;
+  // A failure must name the content that has run. By then the file may have changed, and another
+  // node may record the failure.
+  if (!next->repeatable) {
+    progress.failed = progress.error = "";
+    progress.content = next->content;
+  }
   progress.running = next->name;
   progress.node = self;
   return progress;
@@ -229,10 +238,7 @@ void DatabaseSetup::handle(const SetupSeen& seen) {
     next_ = TimePoint{};
   is_closed_ = seen.is_closed;
   is_restored_ = seen.is_restored;
-  // If the running file fails, the content that has run must be recorded, and not a correction that
-  // came meanwhile.
-  const bool works = progress_.running == work_.step && !work_.step.empty();
-  if (steps_ && !works)
+  if (steps_)
     refresh(*steps_, seen.steps, progress_);
 }
 
@@ -251,7 +257,7 @@ std::string DatabaseSetup::problem(const Observation& observed) const {
            admit_error_ + ". It is tried again within 30 s";
   }
   if (progress_.running == progress_.failed && !is_repeatable(*steps_, progress_.failed))
-    return "";  // the corrected file runs
+    return "";  // an earlier release runs the corrected file
   const std::string what = "the first set-up of the database stopped at " + progress_.failed +
                            ": " + progress_.error + (is_closed_ ? ". Clients stay out" : "");
   if (is_repeatable(*steps_, progress_.failed))

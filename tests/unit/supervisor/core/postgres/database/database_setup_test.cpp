@@ -27,7 +27,7 @@ class DatabaseSetupTest : public ::testing::Test {
     for (int quiet = 0; quiet < 3; ++quiet) {
       core.pass(seconds(31));
       core.postgres.role = primary ? PostgresRole::kPrimary : PostgresRole::kReplica;
-      setup.handle(SetupSeen{closed, restored, core.config.setup});
+      if (sees_files) setup.handle(SetupSeen{closed, restored, core.config.setup});
       setup.tick(core.now, core.observed(), core.out);
       for (std::vector<Asked> asked = core.asked(); !asked.empty(); asked = core.asked()) {
         const bool lost = lost_answers-- > 0;
@@ -55,6 +55,7 @@ class DatabaseSetupTest : public ::testing::Test {
   int lost_answers = 0;
   bool closed = false;  // the database keeps clients out
   bool restored = false;
+  bool sees_files = true;
 };
 
 using Steps = std::vector<std::string>;
@@ -227,6 +228,36 @@ TEST_F(DatabaseSetupTest, CorrectionDuringFailingRunCounts) {
   dies_in = "";
   here.handle(core.now, SetupStepEnded{"1.sql", "ERROR: no such table"});
   EXPECT_EQ(run(here), (Steps{"database", "1.sql", "2.sh"}));
+}
+
+TEST_F(DatabaseSetupTest, ChangeDuringEarlierStepIsNoCorrection) {
+  dies_in = "1.sql";
+  run(here);
+  core.config.setup[2].content = "changed";
+  run(here);
+  sees_files = false;  // the next step begins before the daemon's next look
+  errors["2.sh"] = "ERROR: no such table";
+  here.handle(core.now, SetupStepEnded{"1.sql", ""});
+  EXPECT_EQ(run(here), (Steps{"2.sh", "database"}));
+  sees_files = true;
+  EXPECT_EQ(run(here), Steps{});
+}
+
+TEST(SetupProgress, InterruptionNamesTheContentThatWasBegun) {
+  const NodeId first = testing::node_id(1);
+  const NodeId second = testing::node_id(2);
+  const SetupProgress begun = next_progress({}, {{"1.sql", "new"}}, first, {}).value();
+  const SetupProgress failed = next_progress(begun, {{"1.sql", "old"}}, second, {}).value();
+  EXPECT_FALSE(next_progress(failed, {{"1.sql", "new"}}, second, {}));
+}
+
+TEST(SetupProgress, FileThatAnEarlierReleaseBeganIsNotRunAgain) {
+  const SetupProgress first_run{false, {}, "1.sql", testing::node_id(1)};
+  const SetupProgress corrected{false, {}, "1.sql", testing::node_id(1), "1.sql", "old", "ERROR: no such table"};
+  for (const SetupProgress& begun : {first_run, corrected}) {
+    const SetupProgress failed = next_progress(begun, {{"1.sql", "new"}}, testing::node_id(2), {}).value();
+    EXPECT_FALSE(next_progress(failed, {{"1.sql", "new"}}, testing::node_id(2), {}));
+  }
 }
 
 class ClosedDatabaseTest : public DatabaseSetupTest {
