@@ -66,16 +66,34 @@ class DumpsRun {
     }
   }
 
-  // Between two dumps, the primary and enough other nodes have the last one, and nobody works or warns.
-  void expect_rest() {
+  void run_until_between_dumps() {
     const std::int64_t period = dump_period(dump_time(clocks(primary()).wall), every_);
     while (dump_period(dump_time(clocks(primary()).wall), every_) == period) run_for(kStep);
     run_for(every_ / 2);
+  }
+
+  // Each dump that is worth keeping, and of which a good copy is left, has all its copies again.
+  void expect_all_copies() const {
+    Dumps all;
+    Dumps good;
+    for (const Node& node : nodes_) {
+      all.insert(node.shelf.whole.begin(), node.shelf.whole.end());
+      for (const auto& [time, size] : node.shelf.whole) {
+        if (has_good_copy(node, time)) good[time] = size;
+      }
+    }
+    // Nobody copies a dump that is dated ahead, or one for which there is no room.
+    if (has_wrong_clocks_ || DumpShelf{all}.bytes() > nodes_.front().plan.room) return;
+    for (const auto& [time, size] : worth_keeping(good, dump_time(clocks(nodes_.front()).wall)))
+      EXPECT_GE(good_copies(time), std::min(std::ssize(nodes_), kPromisedCopies));
+  }
+
+  // The primary and enough other nodes have the last dump, and nobody works or warns.
+  void expect_rest() {
     const DumpTime newest = primary().plan.newest;
     ASSERT_TRUE(has_good_copy(primary(), newest));
     EXPECT_LT(now_ - contents_.at(newest).taken, every_);
-    const auto copies = std::ranges::count_if(nodes_, [&](const Node& node) { return has_good_copy(node, newest); });
-    EXPECT_GE(copies, std::min(std::ssize(nodes_), kPromisedCopies));
+    EXPECT_GE(good_copies(newest), std::min(std::ssize(nodes_), kPromisedCopies));
     for (const Node& node : nodes_) {
       EXPECT_EQ(node.plan.report.trouble, "");
       EXPECT_FALSE(node.task && !node.verifies) << "a node still makes or copies a dump";
@@ -113,6 +131,10 @@ class DumpsRun {
   }
   bool has_good_copy(const Node& node, DumpTime time) const {
     return node.shelf.whole.contains(time) && !node.rotten.contains(time) && contents_.at(time).flaw.empty();
+  }
+
+  std::ptrdiff_t good_copies(DumpTime time) const {
+    return std::ranges::count_if(nodes_, [&](const Node& node) { return has_good_copy(node, time); });
   }
 
   void inject_fault(Node& node) {
@@ -166,7 +188,7 @@ class DumpsRun {
     if (node.verifies) {
       if (!node.shelf.whole.contains(task)) return "the dump was deleted meanwhile";
       node.shelf.notes[task] = {time, node.rotten.contains(task), contents_.at(task).flaw};
-      return "";
+      return node.rotten.contains(task) ? "the dump is damaged" : "";
     }
     if (task != kUnfinishedDump) {
       const auto serves = [&](const Node& other) {
@@ -217,7 +239,8 @@ class DumpsRun {
     }
   }
 
-  // The invariant: a good dump goes only if the node keeps a later good one, or if enough other nodes do.
+  // The invariant: a good dump goes only if the node keeps a later good one, or if enough other nodes do. "Good" is what the last
+  // verification has found, because no node can know of later damage.
   void check_deletion(const Node& node, DumpTime gone) const {
     const auto has_successor = [&](const Node& holder) {
       return std::ranges::any_of(holder.shelf.of_grade(DumpGrade::kGood), [&](const auto& dump) {
@@ -244,7 +267,11 @@ TEST(Dumps, SurviveRandomFaults) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     DumpsRun run(seed);
     run.run_with_faults(days(20));
-    run.run_for(days(9));  // a damaged file causes a warning until it expires
+    run.run_for(days(2));  // a daily verification, and the longest rest after a failure
+    run.run_until_between_dumps();
+    run.expect_all_copies();
+    run.run_for(days(7));  // a damaged file without a good copy causes a warning until it expires
+    run.run_until_between_dumps();
     run.expect_rest();
     EXPECT_GT(run.deletions(), 0U);
   }

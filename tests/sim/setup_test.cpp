@@ -23,10 +23,9 @@ class SetupRun {
 
   // As the message tells an operator to: a file that has failed, or was interrupted, runs again once it has changed.
   void correct_stopped_file() {
-    for (std::size_t host = 0; host < sim.hosts(); ++host) {
-      for (SetupStep& step : steps_) {
-        if (!step.repeatable && sim.has_problem(host, "stopped at " + step.name)) step.content += "'";
-      }
+    const auto progress = record::setup_from_json(sim.cluster()->keys.at(record::setup_key(kApp)).value).value();
+    for (SetupStep& step : steps_) {
+      if (!step.repeatable && step.name == progress.failed && step.content == progress.content) step.content += "'";
     }
   }
 
@@ -96,6 +95,7 @@ TEST(FirstSetUp, SurvivesRandomFaults) {
     for (int fault = 0; fault < 6; ++fault) {
       run.sim.run_for(run.sim.fault_random().below(seconds(12)));
       inject_random_fault(run.sim, run.sim.hosts(), seconds(40), kinds, {});
+      run.correct_stopped_file();
     }
     run.sim.run_for(seconds(50));
     end_all_faults(run.sim);
