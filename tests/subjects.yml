@@ -528,7 +528,8 @@ simulator:
 # The tests that read all scenarios. Any other test depends only on the scenarios in its command.
 scenarios:
   code: [simulation/scenario/files]
-  tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHash*, sim/Sim.Transcripts*, fuzz/Sim.*, harness/Harness.Storm*, long]
+  tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHash*, sim/Sim.Transcripts*, fuzz/Sim.*, harness/Harness.Storm*,
+          long/*::test_applications_*]
 
 gossip-traffic:
   uses: [supervisor/daemon, tests/unit/supervisor/daemon/os, "!*.md"]
