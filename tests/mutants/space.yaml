@@ -198,7 +198,7 @@
   test: supervisor_test NightlyDumps.DamagedCopyIsFoundAndReplaced
   changes:
     - file: supervisor/core/postgres/health/dump_keeper.cpp
-      text: if (is_due && `!rests(now, time)` &&
+      text: if (is_due && `!rests(now, {time, Work::kReading})`)
       becomes: false
 
 - name: rereads-instead-of-copying
@@ -206,8 +206,8 @@
   test: supervisor_test NightlyDumps.DamagedCopyIsReplacedAfterDaysOfFailedCopies
   changes:
     - file: supervisor/core/postgres/health/dump_keeper.cpp
-      text: "`!awaits_copy`"
-      becomes: true
+      text: "*plan.task, `plan.verifies` ? Work::kReading"
+      becomes: false
 
 - name: gives-up-way-back-in-vain
   what: deletes the last way back although that keeps no write going

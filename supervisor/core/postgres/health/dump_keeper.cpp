@@ -109,7 +109,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
                       dump_period(plan.newest, every_) < dump_period(time, every_);
   due_.set(facts.is_on && is_due, now.boot);
   std::erase_if(setbacks_, [&](const auto& entry) {
-    const DumpTime task = entry.first;
+    const DumpTime task = entry.first.dump;
     if (task == kUnfinishedDump)
       return !is_due;
     const bool has_succeeded =
@@ -120,15 +120,16 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
                                         std::min(every_, kCalmBeforeDump));
   const bool is_able =
       facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
-  plan.report.is_ready = is_able && is_calm && !rests(now, kUnfinishedDump);
+  plan.report.is_ready = is_able && is_calm && !rests(now, {kUnfinishedDump, Work::kWriting});
   if (is_able) {
-    plan.task = to_verify(now, facts.shelf, all);
+    plan.task = to_verify(now, facts.shelf);
     plan.verifies = plan.task.has_value();
     if (!plan.task)
       plan.task = is_due && plan.report.is_ready && has_turn(facts)
                       ? kUnfinishedDump
                       : to_copy(now, facts, all, plan);
-    running_ = plan.task;
+    if (plan.task)
+      running_ = Task{*plan.task, plan.verifies ? Work::kReading : Work::kWriting};
   }
 
   if (facts.server != DumpServer::kDown)
@@ -136,7 +137,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   for (const auto& dump : facts.shelf.of_grade(DumpGrade::kFlawed))
     plan.report.flawed.insert(dump.first);
   plan.report.is_standby = facts.is_on && facts.server == DumpServer::kStandby;
-  plan.report.makes = running_ == kUnfinishedDump;
+  plan.report.makes = running_ && running_->dump == kUnfinishedDump;
   if (facts.is_on)
     plan.report.trouble = trouble(now, facts, all, plan);
   return plan;
@@ -147,14 +148,14 @@ void DumpKeeper::ended(const Now& now, const std::string& error) {
     return;
   // A success rests, too, in case it has left no dump.
   Setback& setback = setbacks_[*running_];
-  const Duration shortest = running_ == kUnfinishedDump ? kFailedDumpRests : kFailedCopyRests;
+  const Duration shortest = running_->dump == kUnfinishedDump ? kFailedDumpRests : kFailedCopyRests;
   setback.error = error;
   setback.rest = std::min(every_, std::max(shortest, kDumpRestGrowsBy * setback.rest));
   setback.until = now.boot + setback.rest;
   running_.reset();
 }
 
-bool DumpKeeper::rests(const Now& now, DumpTime task) const {
+bool DumpKeeper::rests(const Now& now, Task task) const {
   const auto setback = setbacks_.find(task);
   return setback != setbacks_.end() && now.boot < setback->second.until;
 }
@@ -186,17 +187,14 @@ bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
 }
 
 // The newest one that is due. A damaged file is read again, too, because the fault may have been
-// the reader's. But not if another node has that dump: reading and copying share one rest, so a
-// daily reading could put the copy off for ever.
-std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& shelf,
-                                              const Dumps& all) const {
+// the reader's.
+std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& shelf) const {
   std::optional<DumpTime> found;
   for (const auto& [time, size] : shelf.whole) {
     const DumpTime age =
         dump_time(now.wall) - (shelf.notes.contains(time) ? shelf.notes.at(time).verified_at : 0);
     const bool is_due = age < 0 || age >= kDumpsAreVerifiedEvery / seconds(1);
-    const bool awaits_copy = shelf.grade(time) == DumpGrade::kDamaged && all.contains(time);
-    if (is_due && !rests(now, time) && !awaits_copy)
+    if (is_due && !rests(now, {time, Work::kReading}))
       found = time;
   }
   return found;
@@ -208,7 +206,7 @@ std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& fac
   std::optional<DumpTime> found;
   for (const auto& [time, size] : dumps_to_keep(facts, all, dump_time(now.wall))) {
     const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, dump_time(now.wall));
-    if (is_wanted && !rests(now, time) && copy_fits(time, size, facts, plan))
+    if (is_wanted && !rests(now, {time, Work::kWriting}) && copy_fits(time, size, facts, plan))
       found = time;
   }
   return found;
@@ -216,8 +214,8 @@ std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& fac
 
 std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Dumps& all,
                                 const DumpPlan& plan) const {
-  const auto error_of = [this](DumpTime task) {
-    return setbacks_.contains(task) ? setbacks_.at(task).error : "";
+  const auto error_of = [this](DumpTime dump, Work work = Work::kWriting) {
+    return setbacks_.contains({dump, work}) ? setbacks_.at({dump, work}).error : "";
   };
   if (!error_of(kUnfinishedDump).empty())
     return "could not make the nightly dump: " + error_of(kUnfinishedDump);
@@ -230,8 +228,8 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
     const DumpGrade grade = facts.shelf.grade(time);
     if (grade == DumpGrade::kDamaged)
       return "has a damaged dump: see `fluxpgctl backup list --dumps`";
-    if (grade == DumpGrade::kUnverified && !error_of(time).empty())
-      return "could not verify a dump: " + error_of(time);
+    if (grade == DumpGrade::kUnverified && !error_of(time, Work::kReading).empty())
+      return "could not verify a dump: " + error_of(time, Work::kReading);
   }
   if (all.empty() || !needs_copy(facts, plan.newest))
     return "";

@@ -60,15 +60,25 @@ class DumpKeeper {
   void ended(const Now& now, const std::string& error);
 
  private:
+  // Each has its own rest. Otherwise one could put the other off for ever.
+  enum class Work : std::uint8_t {
+    kWriting,
+    kReading
+  };
+  struct Task {
+    DumpTime dump;
+    Work work;
+    auto operator<=>(const Task&) const = default;
+  };
   struct Setback {
     std::string error;
     Duration rest{};
     TimePoint until{};
   };
-  bool rests(const Now& now, DumpTime task) const;
+  bool rests(const Now& now, Task task) const;
   bool needs_copy(const DumpFacts& facts, DumpTime time) const;
   bool has_turn(const DumpFacts& facts) const;
-  std::optional<DumpTime> to_verify(const Now& now, const DumpShelf& shelf, const Dumps& all) const;
+  std::optional<DumpTime> to_verify(const Now& now, const DumpShelf& shelf) const;
   std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all,
                                   const DumpPlan& plan) const;
   std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all,
@@ -77,8 +87,8 @@ class DumpKeeper {
   NodeId self_;
   Duration every_;
   ConditionTimer works_, due_;
-  std::optional<DumpTime> running_;
-  std::map<DumpTime, Setback> setbacks_;  // by task
+  std::optional<Task> running_;
+  std::map<Task, Setback> setbacks_;
 };
 
 }  // namespace fluxpg::supervisor::health

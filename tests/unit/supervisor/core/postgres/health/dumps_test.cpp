@@ -183,6 +183,15 @@ TEST_F(NightlyDumps, DamagedCopyIsReplacedAfterDaysOfFailedCopies) {
   EXPECT_EQ(hosts[0].rotten, 0);
 }
 
+TEST_F(NightlyDumps, MisreadCopyIsReadAgainWhileCopiesFail) {
+  run(hours(1));
+  const DumpTime dump = hosts[0].plan.newest;
+  hosts[0].facts.shelf.notes[dump] = {dump_time(now.wall), true, ""};
+  hosts[0].fault = "no node that has it answers";
+  run(hours(25));
+  EXPECT_EQ(hosts[0].facts.shelf.grade(dump), DumpGrade::kGood);
+}
+
 TEST_F(NightlyDumps, DamagedOneIsNotPromised) {
   hosts.erase(hosts.begin() + 1, hosts.end());
   run(hours(1));
