@@ -140,6 +140,17 @@ def test_clients_wait_for_a_slow_file_and_for_corrections(make_cluster, tmp_path
     assert passes_health_check(node)
 
 
+def test_edit_just_before_a_file_runs_is_no_correction(make_cluster, tmp_path):
+    cluster = make_cluster(1, **with_files(tmp_path, {"1.sql": TABLE + note("begun") + AWAIT_GO, "2.sql": "a template"}))
+    node, = cluster.nodes
+    wait_until("the file has begun", lambda: at_socket(node, RAN) == ["begun"])
+    (tmp_path / "2.sql").write_text(note("once") + "SELECT 1 / 0;")
+    at_socket(node, "CREATE ROLE go")
+    wait_for_condition(node, "setup-stopped", "stopped at 2.sql", "division by zero")
+    time.sleep(10)  # a correction would have run by now
+    assert at_socket(node, RAN) == ["begun once"]
+
+
 def test_clients_wait_at_each_node_through_a_failover(make_cluster, tmp_path):
     cluster = make_cluster(**with_files(tmp_path, {"1.sql": TABLE + note("begun") + AWAIT_GO, "2.sql": note("last")}))
     confirming = "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'"

@@ -104,6 +104,14 @@
       text: "`!has_begun_content`"
       becomes: true
 
+- name: setup-takes-difference-for-correction
+  what: runs a failed setup file again because the next primary's copy has always differed
+  test: supervisor_test DatabaseSetupTest.OtherFileOnNextPrimaryIsNoCorrection
+  changes:
+    - file: supervisor/core/postgres/database/database_setup.cpp
+      text: "&& `lacks_correction()`)"
+      becomes: false
+
 - name: fails-over-unasked
   what: replaces a primary although its etcd or Patroni answers
   test: supervisor_test FailoverTest.PrimaryStaysWhileItsEtcdOrPatroniAnswers

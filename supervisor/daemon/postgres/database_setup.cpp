@@ -24,6 +24,8 @@ namespace {
 
 constexpr const char* kRoleAndDatabase = "POSTGRES_DB and POSTGRES_USER";
 constexpr Duration kTakesAtMost = std::chrono::hours(24);  // a file may restore a large dump
+// The watch looks once a second, and then asks the server before it tells the agent.
+constexpr Duration kAgentKnowsChangeAfter = kSetupFilesRestFor + seconds(4);
 constexpr std::size_t kMostContent = 1 << 20;  // of larger files, only the size is compared
 constexpr std::streamoff kMostOutput = 1 << 16;
 constexpr std::size_t kMostError = 300;
@@ -201,11 +203,16 @@ void run_setup_step(const Context& context, const supervisor::RunSetupStep& step
   std::error_code missing;
   const std::uintmax_t size = std::filesystem::file_size(output, missing);
   const auto earlier = static_cast<std::streamoff>(missing ? 0 : size);
-  run_child(context, {as_postgres(s, command), output, kTakesAtMost, environment(s)},
-            [end, output, earlier](const Done& done) {
-              const std::string error = done ? "" : setup_failure_in(end_of(output, earlier));
-              end(done ? "" : error.empty() ? done.error() : error);
-            });
+  const auto ended = [&context, end, output, earlier, before = setup_steps(s)](const Done& done) {
+    const std::string said = done ? "" : setup_failure_in(end_of(output, earlier));
+    const std::string error = done ? "" : said.empty() ? done.error() : said;
+    if (setup_steps(context.settings) == before)
+      return end(error);
+    // A script may have filled in the next file. If the agent learnt of that only after the file
+    // had failed, it would take the change for a correction, and run the file again.
+    context.later(kAgentKnowsChangeAfter, [end, error] { end(error); });
+  };
+  run_child(context, {as_postgres(s, command), output, kTakesAtMost, environment(s)}, ended);
 }
 
 }  // namespace fluxpg::daemon

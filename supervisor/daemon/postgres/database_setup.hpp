@@ -10,6 +10,10 @@
 
 namespace fluxpg::daemon {
 
+// The files count as changed after they have stayed the same for this long, so that a file that is
+// still being written does not run.
+inline constexpr Duration kSetupFilesRestFor = seconds(3);
+
 // POSTGRES_DB and POSTGRES_USER, if one is set, then the files of the setup directory, sorted by
 // name.
 std::vector<supervisor::SetupStep> setup_steps(const Settings& settings);

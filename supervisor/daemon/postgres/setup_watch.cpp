@@ -17,9 +17,6 @@ namespace {
 constexpr const char* kHasSetupMarker =
     "SELECT EXISTS (SELECT FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) "
     "'" FLUXPG_SETTING_UP_ROLE "' AND rolsuper)";
-// The files count as changed after they have stayed the same for this long, so that a file that is
-// still being written does not run.
-constexpr Duration kSetupFilesRestFor = seconds(3);
 
 class SetupWatch : public Service {
  public:

@@ -152,6 +152,9 @@ void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& r
   told_ = stopped;
   const bool own =
       progress_.node == observed.self() && progress_.running == work_.step && !work_.step.empty();
+  // Of a file that this node runs, the record has the content.
+  if (progress_.failed.empty())
+    before_failure_ = own ? std::vector<SetupStep>{} : *steps_;
   if (own && !started_)
     return run(out);  // the answer to the write was lost
   if (is_settled() || !progress || !(primary_ || own))
@@ -176,6 +179,8 @@ void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& s
   if (!next->running.empty()) {
     if (pauses_)
       return;
+    if (!is_repeatable(steps, next->running) && lacks_correction())
+      return;
     work_ = {next->running, std::nullopt};
     started_ = false;
   }
@@ -186,6 +191,13 @@ void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& s
           etcd::Txn{{{etcd::Compare::What::kModRevision, key, stored.mod_revision}},
                     {etcd::Put{key, record::to_json(writing_), {}}}},
           kAnswerWithin);
+}
+
+// This node's file may have differed all along from the one that has failed on another node. That
+// is no correction.
+bool DatabaseSetup::lacks_correction() const {
+  const SetupStep* failed = find(*steps_, progress_.failed);
+  return failed != nullptr && !failed->repeatable && contains(before_failure_, *failed);
 }
 
 void DatabaseSetup::run(Effects& out) {

@@ -42,6 +42,7 @@ class DatabaseSetup {
   using Step = SetupProgressStep;
   void read(const Observation& observed, const etcd::RangeResult& range, Effects& out);
   void advance(const Observation& observed, const etcd::KeyValue& stored, Effects& out);
+  bool lacks_correction() const;
   void run(Effects& out);
   void admit(Effects& out);
   // Why a database whose set-up is finished in etcd may still be incomplete. Empty: there is no
@@ -50,6 +51,7 @@ class DatabaseSetup {
   bool is_settled() const { return has_read_ && progress_.finished && !is_closed_; }
 
   std::optional<std::vector<SetupStep>> steps_;  // nullopt: before the first tick
+  std::vector<SetupStep> before_failure_;        // this node's, at the last read without a failure
   bool is_closed_ = false;                       // see SetupSeen
   bool is_restored_ = false;
   bool has_read_ = false;

@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "base/search.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor {
@@ -241,6 +242,37 @@ TEST_F(DatabaseSetupTest, ChangeDuringEarlierStepIsNoCorrection) {
   EXPECT_EQ(run(here), (Steps{"2.sh", "database"}));
   sees_files = true;
   EXPECT_EQ(run(here), Steps{});
+}
+
+TEST_F(DatabaseSetupTest, OtherFileOnNextPrimaryIsNoCorrection) {
+  for (const bool is_interrupted : {false, true}) {
+    SCOPED_TRACE(is_interrupted);
+    core.etcd.put(kKey, record::to_json(SetupProgress{}));
+    DatabaseSetup first;
+    DatabaseSetup second;
+    core.config.setup[1].content = "the second's";
+    run(second, false);
+    core.config.setup[1].content = "the first's";
+    errors["1.sql"] = "ERROR: no such table";
+    dies_in = is_interrupted ? "1.sql" : "";
+    run(first);
+    errors.clear();
+    dies_in = "";
+    core.config.setup[1].content = "the second's";
+    EXPECT_FALSE(contains(run(second), "1.sql"));
+    core.config.setup[1].content = "corrected";
+    EXPECT_EQ(run(second), (Steps{"1.sql", "2.sh"}));
+  }
+}
+
+TEST_F(DatabaseSetupTest, ReturnToFirstContentCounts) {
+  errors["1.sql"] = "ERROR: no such table";
+  run(here);
+  core.config.setup[1].content = "no better";
+  run(here);
+  errors.clear();
+  core.config.setup[1].content = "a";
+  EXPECT_EQ(run(here), (Steps{"1.sql", "2.sh"}));
 }
 
 TEST(SetupProgress, InterruptionNamesTheContentThatWasBegun) {
