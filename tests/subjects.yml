@@ -102,6 +102,7 @@ repair:
     - database/patroni/patches/15-useless-rewind.patch
     - database/tools/bin/set-database-aside
     - database/tools/fluxpg/first_aid.py
+    - database/tools/fluxpg/rewinding.py
     - database/tools/fluxpg/tablespaces_aside.py
     - database/tools/fluxpg/wal_comparison.py
     - supervisor/core/postgres/repair
@@ -351,7 +352,7 @@ planned-work:
     - harness/Harness.Storm
 
 patroni:
-  code: [database/patroni, tests/patroni, "!*.md"]
+  code: [database/patroni, database/tools/fluxpg/rewinding.py, tests/patroni, "!*.md"]
   tests: [containers/test_patroni.py, "!*::test_fault_shows_without_its_patch"]
 
 # These show that the tests of the patches can fail. A faulty patch does not make them fail, so they come later.

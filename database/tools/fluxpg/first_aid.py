@@ -22,6 +22,7 @@ import crc32c
 import psutil
 from psycopg2.extensions import make_dsn
 
+from . import rewinding
 from .common import majors
 from .common.host import become_postgres, end_postgres, postgres_in, running, send
 from .contract import POSTGRES_RUN, RESERVE, SET_ASIDE, SUPERVISOR_CONFIG, UNFINISHED
@@ -177,12 +178,19 @@ def clear(data: Path) -> None:
 
 def rewind(data: Path) -> None:
     """pg_rewind first recovers a server that has not stopped cleanly, in a mode that refuses a standby."""
+    if rewinding.is_half_done(data):
+        sys.exit("An earlier pg_rewind was interrupted, so only a clone can help.")
     login = primary_login("rewind")
     environment = {"PGPASSWORD": login.pop("password"), "LC_ALL": "C"}
     (data / "standby.signal").unlink(missing_ok=True)
     try:
         program = majors.programs_for(data) / "pg_rewind"
-        subprocess.run([program, "-D", data, "--source-server", make_dsn(**login)], env=environment, check=True)
+        rewinding.begin(data)
+        done = subprocess.run([program, "-D", data, "--source-server", make_dsn(**login)], env=environment,
+                              stderr=subprocess.PIPE, text=True, errors="replace")
+        rewinding.end(data, done.returncode, done.stderr)
+        sys.stderr.write(done.stderr)
+        done.check_returncode()
     finally:
         (data / "standby.signal").touch(0o600)
 

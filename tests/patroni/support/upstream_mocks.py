@@ -5,6 +5,7 @@ It replaces these functions of ours, so that suite does not exercise them:
 - election.unless_decided and election.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
 - All of last_settings: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of server messages: some tests replace `open`.
+- The mark of a rewind: some tests have no data directory.
 
 Also, passwords are not hashed, a postmaster has no consumers or sessions to end, and the check right after Ha.acquire_lock always finds
 the key.
@@ -14,6 +15,7 @@ from unittest.mock import Mock
 
 import psycopg2.extensions
 import pytest
+from fluxpg import rewinding
 from fluxpg.contract import UNFINISHED
 from fluxpg_patroni import election, last_settings, planned_stop, server_messages, timelines, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
@@ -59,6 +61,8 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
     monkeypatch.setattr(planned_stop, "see_stop_through", Mock())
     monkeypatch.setattr(planned_stop, "is_for_upgrade", lambda: False)
+    monkeypatch.setattr(rewinding, "begin", Mock())
+    monkeypatch.setattr(rewinding, "end", Mock())
     monkeypatch.setattr(server_messages, "_append", Mock())
     monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
     monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))

@@ -1,0 +1,35 @@
+"""Marks a database while pg_rewind changes it. Half of a rewind mixes two histories, and PostgreSQL would not notice."""
+import os
+from pathlib import Path
+
+# pg_rewind deletes each other file that the primary lacks. That of macOS is never empty.
+MARK = ".DS_Store"
+# pg_rewind prints this before it changes a file.
+BEGINNING = "rewinding from last common checkpoint"
+
+
+def is_half_done(data: str | Path) -> bool:
+    try:
+        return os.path.getsize(Path(data, MARK)) == 0
+    except OSError:
+        return False
+
+
+def _flush(folder: str | Path) -> None:
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def begin(data: str | Path) -> None:
+    Path(data, MARK).write_bytes(b"")
+    _flush(data)
+
+
+def end(data: str | Path, exit_code: int, errors: str) -> None:
+    """`errors` is what pg_rewind has written to stderr, in the locale C."""
+    if exit_code == 0 or BEGINNING not in errors:
+        Path(data, MARK).unlink(missing_ok=True)
+        _flush(data)
