@@ -152,9 +152,10 @@ void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& r
   told_ = stopped;
   const bool own =
       progress_.node == observed.self() && progress_.running == work_.step && !work_.step.empty();
-  // Of a file that this node runs, the record has the content.
+  // Of a file that this node has begun, even before a restart, the record has the content.
+  const bool has_begun = progress_.node == observed.self() && !progress_.running.empty();
   if (progress_.failed.empty())
-    before_failure_ = own ? std::vector<SetupStep>{} : *steps_;
+    before_failure_ = has_begun ? std::vector<SetupStep>{} : *steps_;
   if (own && !started_)
     return run(out);  // the answer to the write was lost
   if (is_settled() || !progress || !(primary_ || own))

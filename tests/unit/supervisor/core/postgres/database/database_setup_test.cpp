@@ -258,11 +258,22 @@ TEST_F(DatabaseSetupTest, OtherFileOnNextPrimaryIsNoCorrection) {
     run(first);
     errors.clear();
     dies_in = "";
+    SetupProgress of_first = progress();
+    of_first.node = testing::node_id(99);
+    core.etcd.put(kKey, record::to_json(of_first));
     core.config.setup[1].content = "the second's";
     EXPECT_FALSE(contains(run(second), "1.sql"));
     core.config.setup[1].content = "corrected";
     EXPECT_EQ(run(second), (Steps{"1.sql", "2.sh"}));
   }
+}
+
+TEST_F(DatabaseSetupTest, RestartWithCorrectionEndsHangingFile) {
+  dies_in = "1.sql";
+  run(here);
+  dies_in = "";
+  core.config.setup[1].content = "corrected";
+  EXPECT_EQ(run(next), (Steps{"database", "1.sql", "2.sh"}));
 }
 
 TEST_F(DatabaseSetupTest, ReturnToFirstContentCounts) {
