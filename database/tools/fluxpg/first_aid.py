@@ -186,7 +186,7 @@ def rewind(data: Path) -> None:
     try:
         program = majors.programs_for(data) / "pg_rewind"
         rewinding.begin(data)
-        done = subprocess.run([program, "-D", data, "--source-server", make_dsn(**login)], env=environment,
+        done = subprocess.run([program, "-D", data, "--source-server", make_dsn(**login), rewinding.OPTION], env=environment,
                               stderr=subprocess.PIPE, text=True, errors="replace")
         rewinding.end(data, done.returncode, done.stderr)
         sys.stderr.write(done.stderr)

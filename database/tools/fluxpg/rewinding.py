@@ -4,8 +4,9 @@ from pathlib import Path
 
 # pg_rewind deletes each other file that the primary lacks. That of macOS is never empty.
 MARK = ".DS_Store"
-# pg_rewind prints this before it changes a file.
-BEGINNING = "rewinding from last common checkpoint"
+# With this option, pg_rewind prints these words just before it changes the first file.
+OPTION = "--progress"
+BEGINNING = "need to copy"
 
 
 def is_half_done(data: str | Path) -> bool:

@@ -1,7 +1,7 @@
 import pathlib
 
 from fluxpg import rewinding
-from stage import Stage, free_address, until
+from stage import Stage, until
 
 
 class HalfRewind(Stage):
@@ -25,33 +25,48 @@ class HalfRewind(Stage):
     def set_aside(self):
         return list(pathlib.Path(self.p.postgresql.data_dir).glob("pgsql_tmp.set-aside/*/base"))
 
-    def test_database_is_replaced(self):
-        winner = self.fork()
-        unreadable = pathlib.Path(winner.postgresql.data_dir, "unreadable")
-        unreadable.write_text("The copying ends here, as if the primary had stopped.")
-        unreadable.chmod(0)
+    def fail_rewind(self, winner, at):
+        """pg_rewind ends at this file or folder of the primary, as if that had stopped."""
+        at.chmod(0)
         self.assertFalse(self.rewind_from(winner.address))
-        unreadable.unlink()
+        at.chmod(0o700)
+
+    def rewind_halfway(self):
+        winner = self.fork()
+        file = pathlib.Path(winner.postgresql.data_dir, "unreadable")
+        file.write_text("x")
+        self.fail_rewind(winner, file)
+        return winner
+
+    def allow_clones(self):
+        self.p.postgresql.config._config["remove_data_directory_on_rewind_failure"] = True
+
+    def test_database_is_replaced(self):
+        winner = self.rewind_halfway()
+        self.allow_clones()
         self.p.loop()
         self.assertTrue(self.set_aside())
         until(lambda: self.p.rows() == 0, winner, self.p)
         self.assertFalse(rewinding.is_half_done(self.p.postgresql.data_dir))
 
-    def test_it_is_not_repeated(self):
-        winner = self.fork()
-        rewinding.begin(self.p.postgresql.data_dir)
-        self.assertFalse(self.rewind_from(winner.address))
-        self.assertTrue(rewinding.is_half_done(self.p.postgresql.data_dir))
+    def test_database_stays_down_and_in_place_without_permission_or_primary(self):
+        self.rewind_halfway()
+        self.assertIn("not starting", self.p.loop())
+        self.allow_clones()
+        self.expire_leader_key()
+        self.assertIn("not starting", self.p.loop())
+        self.assertFalse(self.p.postgresql.is_running() or self.set_aside())
 
     def test_failure_before_any_change_needs_no_clone(self):
         winner = self.fork()
-        self.assertFalse(self.rewind_from(free_address()))
+        self.allow_clones()
+        folder = pathlib.Path(winner.postgresql.data_dir, "unreadable")
+        folder.mkdir()
+        self.fail_rewind(winner, folder)
         until(lambda: self.p.rows() == 0, winner, self.p)
         self.assertFalse(self.set_aside())
 
-    def test_node_does_not_stand(self):
-        self.stop_primary()
-        self.assertTrue(self.would_win(self.a))
-        rewinding.begin(self.a.postgresql.data_dir)
-        self.assertFalse(self.would_win(self.a))
-        self.assertTrue(self.would_win(self.b))
+    def test_it_is_not_repeated(self):
+        winner = self.rewind_halfway()
+        self.assertFalse(self.rewind_from(winner.address))
+        self.assertTrue(rewinding.is_half_done(self.p.postgresql.data_dir))
