@@ -8,8 +8,6 @@ from ports.local_reads import SERVER
 from waiting import run, wait_until
 
 POOL = {"port": 6432, **APP}
-# pg_partman's launcher exits if a round ends before it has seen the round begin, which happens on a busy machine.
-PARTMAN_RESTART_SECONDS = 600
 SCHEMA = """
     CREATE TABLE places (round int, point geometry(Point, 3857));
     CREATE INDEX places_by_point ON places USING gist (point);
@@ -51,7 +49,7 @@ class Round:
         newest = 20 * self.number
         assert self.session.sql("INSERT INTO events VALUES (%s) RETURNING tableoid::regclass", [newest]) == f"events_p{newest}"
         owner = f"SELECT tableowner FROM pg_tables WHERE tablename = 'events_p{newest + 20}'"
-        assert wait_until("pg_partman adds partitions", lambda: self.session.sql(owner), timeout=PARTMAN_RESTART_SECONDS + 90) == "app"
+        assert wait_until("pg_partman adds partitions", lambda: self.session.sql(owner), timeout=90) == "app"
 
     def use_repack(self):
         self.session.sql("INSERT INTO orders SELECT FROM generate_series(1, 10000); DELETE FROM orders WHERE id % 100 > 0")
