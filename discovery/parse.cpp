@@ -61,30 +61,6 @@ Expected<Document, Bad> envelope(int http_status, std::string_view body,
   return std::move(*document);
 }
 
-// Reads a date as JavaScript writes it, such as "2026-06-20T08:00:00.000Z". The milliseconds may be
-// missing.
-std::optional<WallPoint> date_from_text(std::string_view text) {
-  const auto has_shape = [text](std::string_view shape) {
-    return std::ranges::equal(text, shape, [](char c, char wanted) {
-      return wanted == '0' ? c >= '0' && c <= '9' : c == wanted;
-    });
-  };
-  const bool has_milliseconds = has_shape("0000-00-00T00:00:00.000Z");
-  if (!has_milliseconds && !has_shape("0000-00-00T00:00:00Z"))
-    return std::nullopt;
-  const auto number = [text](std::size_t at, std::size_t digits) {
-    return std::stoi(std::string(text.substr(at, digits)));
-  };
-  const int year = number(0, 4);
-  const std::chrono::year_month_day date = std::chrono::year(year) / number(5, 2) / number(8, 2);
-  if (!date.ok() || year < 1970 || year > 2200)
-    return std::nullopt;  // other years would overflow
-  const Duration time =
-      std::chrono::hours(number(11, 2)) + minutes(number(14, 2)) + seconds(number(17, 2));
-  return WallPoint(std::chrono::sys_days(date).time_since_epoch() + time +
-                   milliseconds(has_milliseconds ? number(20, 3) : 0));
-}
-
 Expected<Row, Bad> row(std::string_view app, const Fields& fields) {
   if (!fields.name)
     return unexpected(bad(Fault::kBadRow, "a row has no name"));
@@ -142,6 +118,28 @@ Expected<std::vector<Row>, Bad> rows(std::string_view app, int http_status, std:
 }
 
 }  // namespace
+
+std::optional<WallPoint> date_from_text(std::string_view text) {
+  const auto has_shape = [text](std::string_view shape) {
+    return std::ranges::equal(text, shape, [](char c, char wanted) {
+      return wanted == '0' ? c >= '0' && c <= '9' : c == wanted;
+    });
+  };
+  const bool has_milliseconds = has_shape("0000-00-00T00:00:00.000Z");
+  if (!has_milliseconds && !has_shape("0000-00-00T00:00:00Z"))
+    return std::nullopt;
+  const auto number = [text](std::size_t at, std::size_t digits) {
+    return std::stoi(std::string(text.substr(at, digits)));
+  };
+  const int year = number(0, 4);
+  const std::chrono::year_month_day date = std::chrono::year(year) / number(5, 2) / number(8, 2);
+  if (!date.ok() || year < 1970 || year > 2200)
+    return std::nullopt;  // other years would overflow
+  const Duration time =
+      std::chrono::hours(number(11, 2)) + minutes(number(14, 2)) + seconds(number(17, 2));
+  return WallPoint(std::chrono::sys_days(date).time_since_epoch() + time +
+                   milliseconds(has_milliseconds ? number(20, 3) : 0));
+}
 
 Answer parse_locations(std::string_view app, const std::string& backend, int http_status,
                        std::string_view body, const ParseLimits& limits) {

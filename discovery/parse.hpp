@@ -24,6 +24,9 @@ Answer parse_locations(std::string_view app, const std::string& backend, int htt
 // `instances` of /apps/appspecifications/{app}, between 1 and 100.
 Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::string& backend,
                                              int http_status, std::string_view body);
+// Reads a date as JavaScript writes it, such as "2026-06-20T08:00:00.000Z". The milliseconds may be
+// missing.
+std::optional<WallPoint> date_from_text(std::string_view text);
 // The IPv4 address of the host, from `data.ip` of its hostinfo. The error is one sentence.
 Expected<std::string, std::string> parse_hostinfo(int http_status, std::string_view body);
 

@@ -42,6 +42,12 @@ std::string percent_encoded(const std::string& text) {
   return result;
 }
 
+std::string routes_of_apps(std::string base_url) {
+  while (!base_url.empty() && base_url.back() == '/')
+    base_url.pop_back();
+  return base_url + "/apps/";
+}
+
 http::Request question(const PollConfig& config, const std::string& base_url,
                        const std::string& route) {
   http::Request request;
@@ -69,10 +75,11 @@ Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std:
 
 std::string question_url(const std::string& base_url, const std::string& route,
                          const std::string& app) {
-  std::string base = base_url;
-  while (!base.empty() && base.back() == '/')
-    base.pop_back();
-  return base + "/apps/" + route + "/" + percent_encoded(app);
+  return routes_of_apps(base_url) + route + "/" + percent_encoded(app);
+}
+
+std::string history_url(const std::string& base_url, const std::string& app) {
+  return routes_of_apps(base_url) + "permanentmessages?appname=" + percent_encoded(app);
 }
 
 Poll::Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer,

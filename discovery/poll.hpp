@@ -30,6 +30,8 @@ Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std:
 // Returns {base}/apps/{route}/{app}, with the app's name percent-encoded.
 std::string question_url(const std::string& base_url, const std::string& route,
                          const std::string& app);
+// The address of all specifications that this name has ever had.
+std::string history_url(const std::string& base_url, const std::string& app);
 
 class Poll final : public Source {
  public:

@@ -85,6 +85,8 @@ struct NodeInfo {
   std::optional<std::uint64_t> postgres_settings;
   std::optional<Predecessor> predecessor;  // of `system_id`
   std::optional<Roles> roles;              // nullopt: a node of 0.5.0 or older
+  // An operator has told this node that a new database may be made; nullopt: no.
+  std::optional<bool> orders_new_database;
   // Kept so that a newer node recognises its own announcement when an older node repeats it.
   // Otherwise it would refute that announcement for ever.
   UnknownFields unknown;

@@ -74,12 +74,21 @@ class Writer {
   template <class T>
   requires requires(Writer& w, const T& v) { layout(w, v); }
   void put(const T& v) { layout(*this, v); }
+  template <class T>
+  void put(const Newest<T>& v) {
+    if (v.is_written())
+      put(v.value);
+  }
   void put(const gossip::UnknownFields& v) { buffer_.write(v.bytes.data(), v.bytes.size()); }
 
  private:
   template <class T>
   static std::uint32_t width(const T&) {
     return 1;
+  }
+  template <class T>
+  static std::uint32_t width(const Newest<T>& v) {
+    return v.is_written() ? 1 : 0;
   }
   static std::uint32_t width(const gossip::UnknownFields& v) { return v.count; }
 
@@ -92,6 +101,8 @@ template <class T>
 constexpr bool kMayBeAbsent = Is<T, gossip::UnknownFields>;
 template <class T>
 constexpr bool kMayBeAbsent<std::optional<T>> = true;
+template <class T>
+constexpr bool kMayBeAbsent<Newest<T>> = true;
 
 // How many fields a structure must have: all except the optional ones at its end.
 template <class... Fields>
@@ -243,6 +254,10 @@ class Reader {
   void get(std::optional<T>& v) {
     if (object_->type != msgpack::type::NIL)
       get(v.emplace());
+  }
+  template <class T>
+  void get(Newest<T>& v) {
+    get(v.value);
   }
   template <class T>
   void get(List<T>& v) {

@@ -39,6 +39,14 @@ template <class T>
 struct NotNegative {
   T& value;
 };
+// The last optional field of a structure that nodes pass on. Without a value it is not written. An
+// older node would keep a nil as an unknown field, and then refute its own announcement.
+template <class T>
+struct Newest {
+  T& value;
+  const gossip::UnknownFields& after;
+  bool is_written() const { return value || after.count != 0; }
+};
 
 // Deduction guides for clang 14, which cannot deduce them itself.
 template <class T>
@@ -51,6 +59,8 @@ template <class T>
 Choice(T&, std::remove_const_t<T>) -> Choice<T>;
 template <class T>
 NotNegative(T&) -> NotNegative<T>;
+template <class T>
+Newest(T&, const gossip::UnknownFields&) -> Newest<T>;
 
 void layout(auto& a, Is<Endpoint> auto& v) {
   a(Text{v.address, kMaxAddress}, v.port);
@@ -65,7 +75,8 @@ void layout(auto& a, Is<gossip::NodeInfo> auto& v) {
     Text{v.version, kMaxName}, Choice{v.data, gossip::DataState::kOnlyPostgres}, v.cluster,
     v.member, Text{v.system_id, kMaxName}, v.timeline, v.lsn, Text{v.postgres_role, kMaxName},
     v.shadow, v.stopping, v.leaving, v.founding_round, Text{v.founding_token, kMaxToken},
-    v.postgres_settings, v.predecessor, v.roles, v.unknown);
+    v.postgres_settings, v.predecessor, v.roles, Newest{v.orders_new_database, v.unknown},
+    v.unknown);
 }
 
 void layout(auto& a, Is<gossip::Roles> auto& v) {

@@ -75,6 +75,10 @@ class Front::Impl {
                   deliver(request, response,
                           locked([&] { return model_.specification(request.matches[1].str()); }));
                 });
+    server_.Get("/apps/permanentmessages", [this](const Request& request, Response& response) {
+      const std::string app = request.get_param_value("appname");
+      deliver(request, response, locked([&] { return model_.history(app, wall_now()); }));
+    });
     server_.Get("/_mock/health", [](const Request&, Response& response) {
       response.set_content("ok\n", "text/plain");
     });

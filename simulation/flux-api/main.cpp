@@ -30,7 +30,8 @@ Faults: ok error empty html502 truncated hang slow huge redirect. "backend": nul
 Further fields of a row override its defaults, so {"ip":"…","name":"other-app"} is a lie too.
 "runningSince" defaults to the time at which the row was first listed. The rows of an app's first answer are 240 hours old.
 An app may have "ports", such as {"5432":35432}, which its specification then publishes.
-Also: GET /apps/appspecifications/APP, GET /_mock/state, GET /_mock/health.
+Its "environment", a list of NAME=VALUE, is public there. It was registered "days_old" days ago, with its "first_environment".
+Also: GET /apps/appspecifications/APP, GET /apps/permanentmessages?appname=APP, GET /_mock/state, GET /_mock/health.
 Exit codes: 0 stopped by SIGTERM or SIGINT, 1 cannot listen, 64 usage, 78 bad state file.)";
 
 struct Options {

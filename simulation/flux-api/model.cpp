@@ -209,6 +209,27 @@ Reply Model::specification(std::string_view app) {
   return reply(backend, success(object_of(fields)));
 }
 
+Reply Model::history(std::string_view app, WallPoint now) {
+  Backend& backend = next_backend();
+  const auto found = backend.apps.find(lower_case(app));
+  if (found == backend.apps.end() || found->second.name != app)
+    return reply(backend, success("[]"));
+  const App& known = found->second;
+  const auto message = [&known](const char* type, WallPoint at, const auto& environment) {
+    const Row component = {{"environmentParameters", list('[', environment, json_text, ']')}};
+    const Row specification = {{"name", json_text(known.name)},
+                               {"owner", json_text("owner")},
+                               {"compose", "[" + object_of(component) + "]"}};
+    return object_of({{"type", json_text(type)},
+                      {"timestamp", std::to_string(unix_ms(at))},
+                      {"appSpecifications", object_of(specification)}});
+  };
+  const WallPoint registered = now - std::chrono::days(known.days_old);
+  const std::string first = message("fluxappregister", registered, known.first_environment);
+  const std::string present = message("fluxappupdate", now, known.environment);
+  return reply(backend, success("[" + first + "," + present + "]"));
+}
+
 std::optional<std::string> Model::put_state(std::optional<std::size_t> backend,
                                             std::string_view text) {
   if (backend && *backend >= backends_.size()) {

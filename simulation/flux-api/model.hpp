@@ -32,6 +32,8 @@ class Model {
   // rows, and `specification` an error.
   Reply location(std::string_view app, WallPoint now);
   Reply specification(std::string_view app);
+  // The registration, and one update to the present specification.
+  Reply history(std::string_view app, WallPoint now);
 
   // Handle the bodies of PUT /_mock/…. An error is one sentence, and nothing has changed then.
   // Without a backend, they apply to all.

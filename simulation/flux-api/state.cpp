@@ -80,11 +80,21 @@ Row row(const json& item, const std::string& where) {
   return result;
 }
 
+std::vector<std::string> variables(const json& item, const char* key, const std::string& where) {
+  const json list = item.value(key, json::array());
+  check(list.is_array(), where + ": " + json_text(key) + " must be a list.");
+  for (const json& variable : list) {
+    check(variable.is_string(),
+          where + ": " + json_text(key) + " must have texts such as \"NAME=VALUE\".");
+  }
+  return list;
+}
+
 App app(const std::string& name, const json& item) {
   const std::string where = "app " + json_text(name);
   check(!name.empty() && name.size() <= 64, "An app's name has 1 to 64 characters.");
   check(item.is_object(), where + " must be an object with \"instances\" and \"rows\".");
-  only(item, {"instances", "environment", "ports", "rows"}, where);
+  only(item, {"instances", "environment", "ports", "rows", "days_old", "first_environment"}, where);
   App result;
   result.name = name;
   if (item.contains("instances")) {
@@ -92,13 +102,13 @@ App app(const std::string& name, const json& item) {
           where + ": \"instances\" must be a number from 0 to 1000000.");
     result.instances = item["instances"];
   }
-  const json environment = item.value("environment", json::array());
-  check(environment.is_array(), where + ": \"environment\" must be a list.");
-  for (const json& variable : environment) {
-    check(variable.is_string(),
-          where + ": \"environment\" must have texts such as \"NAME=VALUE\".");
-    result.environment.push_back(variable);
+  if (item.contains("days_old")) {
+    check(item["days_old"].is_number_unsigned() && item["days_old"] <= 10'000U,
+          where + ": \"days_old\" must be a number from 0 to 10000.");
+    result.days_old = item["days_old"];
   }
+  result.environment = variables(item, "environment", where);
+  result.first_environment = variables(item, "first_environment", where);
   const json ports = item.value("ports", json::object());
   check(ports.is_object(), where + ": \"ports\" must be an object such as {\"5432\": 35432}.");
   for (const auto& [inside, outside] : ports.items())

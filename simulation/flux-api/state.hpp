@@ -33,6 +33,8 @@ struct App {
   std::vector<std::string> environment;      // NAME=VALUE, as the specification shows it
   std::map<std::string, std::string> ports;  // the hosts' by the container's
   std::vector<Row> rows;
+  std::uint64_t days_old = 0;                  // since its registration
+  std::vector<std::string> first_environment;  // as it was registered
 };
 using Apps = std::map<std::string, App>;  // key: lower_case(name), because Flux ignores case
 

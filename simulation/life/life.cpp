@@ -221,12 +221,8 @@ class Biographer {
       return end_as(LifeEnd::kInvariantBroken, first.invariant + ": " + first.what);
     }
     if (const auto lost = loss()) {
-      const bool was_replaced = seen_.counts().contains("excuse: unlisted-survivor");
-      const char* detail =
-          was_replaced ? "all were silent and unlisted, so an empty node made a second database"
-                       : "";
       if (overdue_for_ < kRolesMoveWithin)
-        return end_as(*lost, detail);
+        return end_as(*lost);
       return end_as(LifeEnd::kRolesMovedTooLate, "it had " + whole_seconds(overdue_for_));
     }
     if (flux_rests() && !writes() && app_.idle_for() >= kPersonIsCalledAfter)

@@ -21,6 +21,7 @@ constexpr std::int64_t kMostly = 3;       // minutes; many short runs find more 
 constexpr std::int64_t kNowAndThen = 25;  // minutes; some rules act only after 10 or 15 minutes
 constexpr std::uint64_t kOneOf = 50;
 constexpr std::uint64_t kStrictOneOf = 7;
+constexpr std::uint64_t kNewAppOneOf = 3;  // the other apps grow old once they have a database
 constexpr std::uint64_t kUpgradeOneOf = 11;
 
 Duration faults_last(const Wanted& wanted, std::uint64_t seed) {
@@ -79,6 +80,7 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
   if (chaos.clients)
     options.placement = {"", seconds(20), minutes(1)};
   options.strict = seed % kStrictOneOf == 0;
+  options.stays_new = seed % kNewAppOneOf == 0;
   options.without_rule = find_patroni_mutant(wanted.mutant);
   if (report != nullptr)
     recorder.attach(options);

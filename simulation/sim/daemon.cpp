@@ -23,7 +23,7 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.shadow = host.shadow;
   config.runs_patroni = options_.runs_patroni;
   config.on_flux_host = options_.on_flux_hosts;
-  config.expected_database = options_.expected_database;
+  config.first_database = options_.first_database;
   config.rules = options_.rules;
   config.placement = options_.placement;
   if (replication_)
@@ -219,8 +219,10 @@ void Simulation::poll(std::size_t index, std::uint64_t life) {
     plan_poll(index, life);
     feed(index, life, supervisor::ListingAnswered{answer});
     const std::string backend = std::visit([](const auto& each) { return each.backend; }, answer);
-    if (const auto instances = flux_.instances(options_.instances, backend))
+    if (const auto instances = flux_.instances(options_.instances, backend)) {
       feed(index, life, supervisor::InstancesKnown{*instances, backend});
+      feed(index, life, app_as_flux_tells(index));
+    }
   });
 }
 

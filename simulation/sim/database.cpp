@@ -26,6 +26,7 @@ void Simulation::perform(std::size_t index, const supervisor::RunPatroni& action
       on_disk != action.system_id_expected) {
     return trace(index, "does not start Patroni: its data belongs to another database");
   }
+  hosts_[index].patroni_restores = action.restores;
   if (replication_)
     replication_->configure(index, action);
   if (std::exchange(hosts_[index].patroni, true))
@@ -66,8 +67,10 @@ void Simulation::open_database(std::size_t index, std::uint64_t run) {
   }
   const auto made = cluster()->keys.find(key);
   if (made == cluster()->keys.end()) {
-    if (host.system_id.empty())
+    if (host.system_id.empty() && !host.patroni_restores)
       make_database(index);
+    if (host.system_id.empty() && !restore_database(index))
+      return queue_.in(kTriesAgain, [this, index, run] { open_database(index, run); });
     etcd_.force_put(now(), cluster()->id, key, host.system_id);
   } else if (!host.system_id.empty() && host.system_id != made->second.value) {
     trace(index, "Patroni ends: its data belongs to another database");

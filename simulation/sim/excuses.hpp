@@ -36,8 +36,9 @@ inline constexpr ExcuseText kExcuses[] = {
     {"recovered-by-hand", "Most voters were lost, so the operator ran `fluxpgctl recover`."},
     {"rejoined-by-hand", "A node asked for `fluxpgctl recover --rejoin`, and the operator ran it."},
     {"unlisted-survivor",
-     "Every node with data was unlisted, and down, cut off or misled by the API. So empty nodes "
-     "made a second cluster. The run ends there.",
+     "In an app's first days, every node with data was unlisted, and down, cut off or misled by "
+     "the "
+     "API. So empty nodes made a second cluster. The run ends there.",
      "limit: second cluster, because all nodes of the first one were unlisted"},
     {"founding-not-heard",
      "A founder gave up its plan within 10 s after the others had committed it."},

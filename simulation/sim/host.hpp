@@ -14,6 +14,14 @@
 
 namespace fluxpg::simulation {
 
+// What a node has seen of the claim in the backup repository.
+struct ClaimWatch {
+  std::optional<TimePoint> renewed;
+  TimePoint since{};  // its looks in a row have found that time
+  TimePoint looked{};
+  bool has_changed = false;
+};
+
 // One run of a daemon. Answers for an earlier run are dropped.
 struct Daemon {
   Daemon(supervisor::AgentConfig config, const Signing& signing, supervisor::NodeState persistent,
@@ -46,6 +54,7 @@ struct Daemon {
     std::uint64_t life = 0;  // of the reader
   };
   std::map<std::size_t, ToldVitals> told_vitals;  // by host, of those that do not get the full rate
+  ClaimWatch claim;
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too
 };
@@ -84,6 +93,7 @@ struct Host {
   std::unique_ptr<Daemon> daemon;
   std::uint64_t life = 0;
   bool patroni = false;
+  bool patroni_restores = false;  // if it is the one that makes the database
   // As Patroni reports it; only some scenarios use it.
   supervisor::PostgresRole postgres_role = supervisor::PostgresRole::kUnknown;
   std::uint64_t patroni_runs = 0;  // how often it was started

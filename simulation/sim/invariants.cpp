@@ -79,7 +79,7 @@ void Invariants::check_clusters() {
     founded_seen_ = true;
     founded_at_ = seen_.now();
   }
-  if (founded > 1 && every_survivor_is_unlisted()) {
+  if (founded > 1 && !seen_.app_is_old() && every_survivor_is_unlisted()) {
     over_ = true;
     return sim_.excuse("unlisted-survivor");
   }

@@ -31,6 +31,8 @@ Simulation::Simulation(Options options)
     new_identity(i);
   }
   queue_.in(kEtcdStep, [this] { advance_etcd(); });
+  if (options_.first_database.has_repository)
+    write_to_repository();
   if (options_.replication)
     replication_ = std::make_unique<Replication>(*this);
 }

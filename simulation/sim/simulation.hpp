@@ -33,7 +33,9 @@ struct Options {
   std::string list = "flux";    // or NODES: "names" has one for each node, "one-name" one for all
   bool runs_patroni = true;
   bool on_flux_hosts = false;
-  std::string expected_database = {};  // EXPECTED_POSTGRES_SYSTEM_ID
+  supervisor::FirstDatabaseSettings first_database = {};
+  bool stays_new = false;          // the app is in its first days throughout the run
+  std::string public_secret = {};  // a variable that the Flux API shows
   // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections.
   // Otherwise the first primary stays.
   bool replication = false;
@@ -63,6 +65,13 @@ struct Violation {
   TimePoint at;
   std::string invariant;
   std::string what;
+};
+
+struct Repository {
+  bool is_away = false;
+  std::string system_id;  // of the database that has used it; empty: none has
+  bool has_backup = false;
+  TimePoint renewed{};  // its claim
 };
 
 class Invariants;
@@ -146,6 +155,7 @@ class Simulation : private etcd_model::Surroundings {
   const Network& network() const { return network_; }
   Flux& flux() { return flux_; }
   const Flux& flux() const { return flux_; }
+  Repository& repository() { return repository_; }
   Host& host(std::size_t index) { return ++version_, hosts_[index]; }
   const Host& host(std::size_t index) const { return hosts_[index]; }
   std::size_t hosts() const { return hosts_.size(); }
@@ -169,6 +179,7 @@ class Simulation : private etcd_model::Surroundings {
   // nullptr without Options::replication.
   Replication* replication() { return replication_.get(); }
   const Replication* replication() const { return replication_.get(); }
+  bool app_is_old() const { return app_is_old_; }
   bool has_own_list() const { return options_.list != "flux"; }
   // With NODES: true unless the list of some running node really lacks the host.
   bool lists(std::size_t backend, std::size_t host) const;
@@ -299,6 +310,12 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t, const supervisor::EndPooledSessions&) {
     count("happened: a pool ended its sessions");
   }
+  // app_past.cpp
+  supervisor::AppSeen app_as_flux_tells(std::size_t host);
+  void write_to_repository();
+  void perform(std::size_t host, const supervisor::LookAtRepository& action);
+  supervisor::RepositorySeen look_at_repository(ClaimWatch& watch) const;
+  bool restore_database(std::size_t host);  // false: it has failed
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
   void make_database(std::size_t host);
@@ -357,6 +374,8 @@ class Simulation : private etcd_model::Surroundings {
   std::uint64_t events_ = 0;
   std::uint64_t databases_ = 0;  // databases created so far
   std::optional<std::size_t> postgres_leader_;
+  Repository repository_;
+  bool app_is_old_ = false;
   std::uint64_t version_ = 0;
 };
 

@@ -163,10 +163,13 @@ void define_verbs(CLI::App& app, Options& o) {
       ->add_option("WHAT", o.argument, "pause or resume")
       ->required()
       ->check(CLI::IsMember({"pause", "resume"}));
-  app.add_subcommand("found", "found the cluster although a listed address is silent")
-      ->add_option("--without", o.argument,
-                   "the silent address; it must not hold the only copy of the data")
-      ->required();
+  CLI::App* found = app.add_subcommand("found", "let nodes that wait found the cluster");
+  found->require_option(1);
+  found->add_option("--without", o.argument,
+                    "a listed address that is silent; it must not hold the only copy of the data");
+  found->add_flag_callback(
+      "--new-database", [&o] { o.argument = "--new-database"; },
+      "give up the app's earlier database, and start with a new one");
   app.add_subcommand("backup",
                      "now, list [--drops], extract, copy-back, check [--restore], activate or "
                      "take-over: docs/reference/backups.md")

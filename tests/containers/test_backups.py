@@ -166,12 +166,13 @@ def test_all_nodes_are_lost_under_writes(make_cluster):
 
 
 def test_the_store_of_another_database_is_refused(make_cluster):
-    """All nodes are lost, and the operator forgets RESTORE."""
+    """A new database that was made without a repository gets that of a lost one."""
     cluster = make_cluster(1, start=False)
     folder_store(cluster)
     node = start_with_backup(cluster)
     before = backups(node)
-    lose_all_nodes(cluster)
+    lose_all_nodes(cluster, BACKUP_TYPE=None)
+    cluster.wait_healthy().replace(env={"BACKUP_TYPE": "posix"})
     wait_for_status(node, "the backups of another database")
     assert "another database" in node.ctl("backup", "now").stderr
     assert backups(node) == before

@@ -3,8 +3,9 @@
 
 #include "base/check.hpp"
 #include "base/endpoint.hpp"
+#include "discovery/history.hpp"
 #include "discovery/parse.hpp"
-#include "supervisor/daemon/config/weak_secret.hpp"
+#include "supervisor/daemon/config/public_secrets.hpp"
 #include "tests/fuzz/checks.hpp"
 
 using namespace fluxpg;
@@ -26,7 +27,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(instances ? *instances >= 1 && *instances <= 100 : fuzz::is_one_line(instances.error().detail));
   const auto address = discovery::parse_hostinfo(200, body);
   CHECK(address ? is_ipv4(*address) : fuzz::is_one_line(address.error()));
-  const std::string published = daemon::published_secret(std::string(body));
-  CHECK(published.empty() || fuzz::is_one_line(published));
+  for (const std::string& name : daemon::secrets_shown(discovery::read_specification(std::string(body)).variables))
+    CHECK(fuzz::is_one_line(name));
+  const discovery::History history = discovery::read_history(std::string(body));
+  CHECK(!history.registered || *history.registered >= WallPoint{});
   return 0;
 }

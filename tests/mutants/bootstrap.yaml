@@ -7,14 +7,6 @@
       text: left > Duration{}
       becomes: false
 
-- name: ignores-expected-database
-  what: makes an empty database although EXPECTED_POSTGRES_SYSTEM_ID is set
-  test: life_test Life.ExpectedDatabaseForbidsAnEmptyOne
-  changes:
-    - file: supervisor/core/interface/agent_config.cpp
-      text: expected_database.empty()
-      becomes: true
-
 - name: surplus-nodes-found
   what: makes voters of nodes that Flux removes a minute later
   changes:

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """`fluxpgctl init`, as a user types it."""
+import datetime
 import json
 import os
 import pathlib
@@ -95,7 +96,7 @@ class Init(unittest.TestCase):
         self.assertEqual(list(self.folder.iterdir()), [])
 
     def test_limits_of_flux_are_checked(self):
-        most = ["--set", "LONG=" + "x" * 395, *(f"OWN_{n}=1" for n in range(8))]
+        most = ["--set", "LONG=" + "x" * 395, *(f"OWN_{n}=1" for n in range(7))]
         self.assertEqual(len(json.loads(self.init("--flux", *most).stdout)["environmentParameters"]), 20)
         self.assert_refused(["--flux", *most, "MORE=1"], "20 variables")
         for option, value, cause in (("--set", "LONG=" + "x" * 396, "400"), ("--set", "HOST_GOSSIP_PORT=16299", "16299"),
@@ -109,10 +110,27 @@ class Init(unittest.TestCase):
             self.assertEqual(json.loads(self.init("--flux", "--image", image).stdout)["repotag"], image)
 
     def test_bucket_alerts_settings_and_local_reads_fit_into_flux(self):
-        done = self.init("--flux", "--set", "BACKUP_URL=s3://KEY:se/cr+et@s3.eu-central-1.amazonaws.com/backups", "RESTORE=latest",
-                         "BACKUP_CIPHER_PASS=" + "x" * 48, "ALERT_WEBHOOK=https://alerts.example.com/hook", "LOCAL_READS=on",
+        done = self.init("--flux", "--set", "BACKUP_URL=s3://KEY:se/cr+et@s3.eu-central-1.amazonaws.com/backups",
+                         "ALERT_WEBHOOK=https://alerts.example.com/hook", "LOCAL_READS=on",
                          "POSTGRES_SETTINGS=work_mem=16MB,jit=off")
         self.assertEqual(len(json.loads(done.stdout)["environmentParameters"]), 17)
+
+    def made_for_flux(self, *assignments):
+        made = json.loads(self.init("--flux", "--set", *assignments).stdout)
+        return dict(each.split("=", 1) for each in made["environmentParameters"])
+
+    def test_repository_gets_a_key_of_its_own(self):
+        bucket = "BACKUP_URL=s3://KEY:SECRET@s3.example.com/backups"
+        for repository in (bucket, "BACKUP_TYPE=posix"):
+            self.assertRegex(self.made_for_flux(repository)["BACKUP_CIPHER_PASS"], "^[0-9a-f]{48}$")
+        self.assertEqual(self.made_for_flux(bucket, "BACKUP_CIPHER_PASS=own")["BACKUP_CIPHER_PASS"], "own")
+        for others in (["LOCAL_READS=on"], [bucket, "BACKUP_CIPHER_TYPE=none"], [bucket, "RESTORE=latest"]):
+            self.assertNotIn("BACKUP_CIPHER_PASS", self.made_for_flux(*others))
+
+    def test_new_database_is_allowed_for_a_week(self):
+        until = datetime.date.fromisoformat(self.made_for_flux("LOCAL_READS=on")["NEW_DATABASE_UNTIL"])
+        self.assertIn((until - datetime.datetime.now(datetime.timezone.utc).date()).days, (6, 7))  # midnight may have passed
+        self.assert_refused(["--flux", "--set", "NEW_DATABASE_UNTIL=2027-02-30"], "a day such as")
 
 
 OLD_PASSWORD = "Xq7@k/9:z#%41 ü?"

@@ -6,17 +6,8 @@
 namespace fluxpg::simulation {
 namespace {
 
-TEST(Life, ExpectedDatabaseForbidsAnEmptyOne) {
-  Scene scene({.expected_database = "7400000000000000000"});
-  scene.start_all();
-  scene.run_for(minutes(5));
-  EXPECT_EQ(scene.cluster(), nullptr);
-  const auto names_variable = [](const auto& doing) { return doing.waits_for.find("EXPECTED_POSTGRES_SYSTEM_ID") != std::string::npos; };
-  EXPECT_TRUE(std::ranges::any_of(scene.snapshot(0).doing, names_variable));
-}
-
 TEST(Life, AnotherDatabaseThanTheExpectedOneIsAWarning) {
-  Scene scene({.expected_database = "7400000000000000000"});
+  Scene scene({.first_database = {.expected_id = "7400000000000000000"}});
   scene.host(0).system_id = "7300000000000000001";
   scene.host(0).timeline = 1;
   scene.host(0).lsn = 1000;

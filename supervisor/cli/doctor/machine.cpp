@@ -14,6 +14,7 @@
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/remote.hpp"
+#include "supervisor/daemon/config/mounts.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
@@ -29,31 +30,6 @@ constexpr std::uint64_t kLeastFreeBytes = std::uint64_t{2 * FLUXPG_FULL_AT_LEAST
 constexpr const char* kCureOfVolumes =
     "Mount a volume there. On Flux, containerData must be " FLUXPG_DATA_VOLUME
     "|m:etcd:" FLUXPG_ETCD_VOLUME;
-
-// Why the folder's files would not outlast the container; empty if they would.
-std::string why_not_lasting(const std::string& folder) {
-  constexpr std::size_t kRoot = 3, kMountPoint = 4;
-  // Hex digits, by which Docker calls a volume without a name.
-  constexpr std::size_t kAnonymousName = 64;
-  std::string deepest;
-  std::string why;
-  std::istringstream mounts(daemon::read_file("/proc/self/mountinfo").value_or(""));
-  for (std::string line; std::getline(mounts, line);) {
-    const std::vector<std::string> fields = daemon::spelling::words(line, " ");
-    if (fields.size() <= kMountPoint || !(folder + "/").starts_with(fields[kMountPoint] + "/"))
-      continue;
-    if (fields[kMountPoint].size() < deepest.size())
-      continue;
-    deepest = fields[kMountPoint];
-    const std::vector<std::string> root = daemon::spelling::words(fields[kRoot], "/");
-    const bool is_anonymous = root.size() >= 2 && root.back() == "_data" &&
-                              root[root.size() - 2].size() == kAnonymousName;
-    why = is_anonymous                                  ? "it is a volume without a name"
-          : line.find(" - tmpfs ") != std::string::npos ? "it lies in memory"
-                                                        : "";
-  }
-  return deepest.empty() ? "it is no volume" : why;
-}
 
 // The file has no name, so nothing is left behind, and the folder stays empty for a clone.
 int error_of_writing(const std::string& folder) {
@@ -83,7 +59,7 @@ Finding examine_volume(const std::string& folder) {
     return found(Outcome::kFailed, folder + " has only " + std::to_string(free >> 20) + " MB free",
                  "Free space there, or enlarge the disk, which is hdd on Flux");
   }
-  if (const std::string why = why_not_lasting(folder); !why.empty())
+  if (const std::string why = daemon::why_not_lasting(folder); !why.empty())
     return found(Outcome::kWarning,
                  "A new container would lose the files in " + folder + ", because " + why,
                  kCureOfVolumes);

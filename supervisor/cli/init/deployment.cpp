@@ -7,6 +7,7 @@
 #include <cctype>
 
 #include "base/check.hpp"
+#include "base/day.hpp"
 #include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
@@ -14,6 +15,28 @@
 namespace fluxpg::init {
 
 namespace {
+
+// Later, nodes without data take these variables for those of a cluster that has lost its database.
+constexpr Duration kDeployedWithin = std::chrono::hours(7 * 24);
+
+WallPoint wall_now() {
+  return WallPoint(std::chrono::system_clock::now().time_since_epoch());
+}
+
+// Without that variable, the key would change with the cluster's secret. But RESTORE needs the key
+// that the backups already have.
+bool needs_cipher_pass(const daemon::Variables& variables, const Request& request) {
+  const auto is_given = [&request](const std::string& name) {
+    return std::ranges::any_of(request.assignments, [&name](const std::string& assignment) {
+      return assignment.starts_with(name);
+    });
+  };
+  const auto is_of_repository = [](const auto& variable) {
+    return variable.first.starts_with("BACKUP_URL") || variable.first == "BACKUP_TYPE";
+  };
+  return std::ranges::any_of(variables, is_of_repository) && !is_given("BACKUP_CIPHER_") &&
+         !is_given("RESTORE");
+}
 
 // Hexadecimal digits need no quotes in a URL or a shell.
 std::string new_secret() {
@@ -61,6 +84,7 @@ Expected<Deployment, std::string> make_deployment(daemon::Variables defaults,
   for (const char* name : {"CLUSTER_SECRET", "POSTGRES_SUPERUSER_PASSWORD",
                            "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_PASSWORD"})
     variables[name] = new_secret();
+  variables["NEW_DATABASE_UNTIL"] = day_text(wall_now() + kDeployedWithin);
   for (const std::string& assignment : request.assignments) {
     const std::string name = assignment.substr(0, assignment.find('='));
     if (name.empty() || name == assignment || !is_word(name, "_"))
@@ -77,6 +101,8 @@ Expected<Deployment, std::string> make_deployment(daemon::Variables defaults,
     if (value.empty())
       variables.erase(name);
   }
+  if (needs_cipher_pass(variables, request))
+    variables["BACKUP_CIPHER_PASS"] = new_secret();
   if (const auto warnings = daemon::variable_warnings(variables); !warnings.empty())
     return unexpected(warnings.front());
   if (const auto url = variables.find("BACKUP_URL"); url != variables.end()) {

@@ -25,8 +25,8 @@ int for_flux(const Request& request) {
   if (request.image.empty())
     std::fputs("Put your image into repotag, or name it with --image.\n", stderr);
   std::fputs(
-      "Keep a copy of these secrets. Turn on the app's option Enterprise, or the Flux API shows "
-      "them to everybody.\n",
+      "Keep a copy of these secrets. Turn on the app's option Enterprise before you register it. "
+      "Otherwise the Flux API shows them to everybody, and the nodes make no database.\n",
       stderr);
   std::fputs("A private image needs USER:TOKEN in repoauth, which only Enterprise apps may have.\n",
              stderr);

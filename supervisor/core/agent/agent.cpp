@@ -112,6 +112,8 @@ class Agent::Impl {
   bool take(const Now&, const OneOf<UpgradeDiskSeen, UpgradeHeard> auto& input) {
     return upgrade_.take(input);
   }
+  bool take(const Now& now, const RepositorySeen& input);
+  bool take(const Now&, const AppSeen& input) { return observer_.take(input); }
   bool take(const Now&, const UpgradeOrdered& input) { return upgrade_.take(input), true; }
   bool take(const Now& now, const UpgradeStepEnded& input) {
     return upgrade_.take(now, observer_.observed(now), input, out_), true;
@@ -185,6 +187,7 @@ class Agent::Impl {
   RoomKeeper room_{judge_.view(), sound_};
   WayBackKeeper ways_back_{judge_.view()};
   Maintenance work_{judge_, sound_};
+  FirstDatabase first_database_;
   Database database_;
   Upgrade upgrade_{config_.upgrade, judge_.view()};
   bool awaits_list_ = false;
@@ -258,6 +261,12 @@ bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
       *purpose);
 }
 
+bool Agent::Impl::take(const Now& now, const RepositorySeen& input) {
+  observer_.take(now, input);
+  first_database_.look_has_ended(now);
+  return true;
+}
+
 bool Agent::Impl::take(const Now&, const DatabaseSetAside&) {
   if (!state_.clones_postgres)
     return false;
@@ -286,6 +295,9 @@ bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
     case What::kFoundWithout:
       out_.warn("an operator says that a cluster may be founded without " + input.address);
       bootstrap_.without(input.address);
+      break;
+    case What::kNewDatabase:
+      first_database_.take_order(out_);
       break;
     case What::kLeave:
       leave_.begin(now, observed, out_);
@@ -339,6 +351,8 @@ void Agent::Impl::step(const Now& now) {
     announce(now, observed);  // a bootstrap relies on what this node says about its own disk
     bootstrap_.tick(now, observed, out_);
     bootstrap_.commit(now, observed, out_);
+    first_database_.tick(now, observed, bootstrap_.lacks_database(), out_);
+    announcement_.set_order_for_new_database(first_database_.has_order());
     if (observer_.starts_new_cluster())
       forget_cluster();
     if (recovery_.tick(now, observed, out_))
@@ -427,7 +441,7 @@ void Agent::Impl::forget_cluster() {
 NodeStatus Agent::Impl::snapshot(const Now& now) const {
   return describe(now, observer_.observed(now),
                   {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_,
-                   database_, upgrade_});
+                   first_database_, database_, upgrade_});
 }
 
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)

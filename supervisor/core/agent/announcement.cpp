@@ -98,6 +98,7 @@ const gossip::NodeInfo* Announcement::update(const Now& now, const Observation& 
     tell(said_->postgres_settings, std::optional(fingerprint(observed.config.postgres_settings)));
   tell(said_->leaving, state.consents());
   tell(said_->roles, roles_);
+  tell(said_->orders_new_database, orders_new_database_ ? std::optional(true) : std::nullopt);
   tell(said_->founding_round, plan == nullptr ? 0 : plan->round);
   const auto& founded = observed.view.founded();
   tell(said_->founding_token, state.cluster() && founded ? founded->token

@@ -17,12 +17,14 @@ class Announcement {
   const gossip::NodeInfo* update(const Now& now, const Observation& observed, bool must_ask);
 
   void set_roles(gossip::Roles roles) { roles_ = std::move(roles); }
+  void set_order_for_new_database(bool has_order) { orders_new_database_ = has_order; }
   bool was_made() const { return said_.has_value(); }
   bool says_that_it_stops() const { return said_ && said_->stopping; }
 
  private:
   std::optional<gossip::NodeInfo> said_;
   gossip::Roles roles_;
+  bool orders_new_database_ = false;
   MemberId removed_;  // this etcd member ended because it had learned of its removal
   TimePoint removal_seen_at_{};
   bool ended_ = false;  // this was so at the last update, too

@@ -6,6 +6,7 @@
 #include "supervisor/core/postgres/database/commits.hpp"
 #include "supervisor/core/postgres/database/own_name.hpp"
 #include "supervisor/core/report/failover.hpp"
+#include "supervisor/core/report/first_database.hpp"
 #include "supervisor/core/report/membership.hpp"
 #include "supervisor/core/report/votes.hpp"
 
@@ -157,15 +158,12 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
                  ", the cluster's is " + facts.view.database() +
                  ": Patroni is not started, and nothing is changed"});
   }
-  const std::string& expected = facts.config.expected_database;
+  const std::string& expected = facts.config.first_database.expected_id;
   if (!expected.empty() && !out.system_id.empty() && out.system_id != expected) {
     out.warn("unexpected-database", "",
              "the database has the system identifier " + out.system_id +
                  ", but EXPECTED_POSTGRES_SYSTEM_ID is " + expected);
   }
-  if (facts.view.founded() && out.system_id.empty() && !facts.config.may_create_database())
-    out.add({"unexpected-database", "",
-             "the cluster has no database, and EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one"});
   if (facts.standing(facts.self()) == Standing::kTwin)
     out.add({"name-in-use", out.self_name,
              "Patroni does not start here, because another node runs behind this address"});
@@ -208,6 +206,10 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   tell_own_membership(now, facts, parts, out);
   tell_decisions(now, facts, parts.members, out);
   tell_database(now, facts, parts.database, out);
+  if (const auto& wait = parts.first_database.wait()) {
+    out.add({"no-database", "", report::why_no_database(*wait)});
+    out.awaits_new_database = operator_may_end(*wait);
+  }
   for (const MemberRow& member : out.members) {
     if (member.role == EtcdRole::kVoter)
       tell_voter(now, facts, member, out);

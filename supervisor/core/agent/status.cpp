@@ -12,6 +12,7 @@
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
 #include "supervisor/core/report/failover.hpp"
+#include "supervisor/core/report/first_database.hpp"
 #include "supervisor/core/report/membership.hpp"
 
 namespace fluxpg::supervisor {
@@ -242,6 +243,8 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
   if (!facts.view.founded() || !facts.view.list_is_current(now)) {
     for (const Activity& doing : parts.bootstrap.doing())
       out.doing.push_back(doing);
+  } else if (const auto& wait = parts.first_database.wait()) {
+    out.doing.push_back({"getting a database", report::awaited(*wait)});
   }
   for (const Activity& doing : parts.recovery.doing(facts.state))
     out.doing.push_back(doing);

@@ -10,6 +10,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/database.hpp"
+#include "supervisor/core/postgres/database/first_database.hpp"
 #include "supervisor/core/postgres/maintenance/maintenance.hpp"
 #include "supervisor/core/postgres/upgrade/upgrade.hpp"
 
@@ -25,6 +26,7 @@ struct Parts {
   const EtcdMember& etcd;
   const Judge& judge;
   const Maintenance& work;
+  const FirstDatabase& first_database;
   const Database& database;
   const Upgrade& upgrade;
 };

@@ -85,6 +85,7 @@ struct RunPatroni {
   bool keeps_data = false;                             // Patroni must not rewind or delete it
   std::string standing = {};                           // its tag; empty: an eligible voter
   std::vector<std::string> departed = {};              // nodes whose replication slots may go
+  bool restores = false;  // a new database comes from the backup repository
   bool operator==(const RunPatroni&) const = default;
 };
 // Saves this name for the node, and restarts the daemon with it.
@@ -159,7 +160,7 @@ using Action =
                  Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
                  CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName,
                  AskForSoundCopy, EndQuery, FreeWal, RunUpgradeStep, SaveUpgradeAttempts,
-                 AnnounceUpgrade, EndPooledSessions, GiveUpWayBack>;
+                 AnnounceUpgrade, EndPooledSessions, GiveUpWayBack, LookAtRepository>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

@@ -10,6 +10,7 @@
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
+#include "supervisor/core/interface/first_database.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
 #include "supervisor/core/interface/setup.hpp"
@@ -36,8 +37,7 @@ struct AgentConfig {
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic
   bool on_flux_host = false;
-  std::string expected_database;    // EXPECTED_POSTGRES_SYSTEM_ID
-  bool fills_new_database = false;  // from a backup or another server
+  FirstDatabaseSettings first_database;
   // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and
   // it only waits for its repair.
   std::string damage;
@@ -47,8 +47,6 @@ struct AgentConfig {
   gossip::Config gossip;
   discovery::ListingConfig listing;
   std::uint64_t seed = 1;
-
-  bool may_create_database() const;
 };
 
 }  // namespace fluxpg::supervisor

@@ -14,6 +14,7 @@
 #include "gossip/core/node.hpp"
 #include "supervisor/core/interface/damage.hpp"
 #include "supervisor/core/interface/disk.hpp"
+#include "supervisor/core/interface/first_database.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/setup.hpp"
@@ -97,6 +98,7 @@ struct OperatorCommand {
     kPauseEvictions,
     kResumeEvictions,
     kFoundWithout,
+    kNewDatabase,
     kRecover,
     kRejoin,
     kLeave,
@@ -145,6 +147,6 @@ using Input =
                  SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked,
                  VitalsHeard, OpinionHeard, WorkOrdered, WorkWanted, DiskSeen, WalFreed,
                  WaysBackSeen, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
-                 UpgradeStepEnded, UpgradeOrdered, PortsSeen>;
+                 UpgradeStepEnded, UpgradeOrdered, PortsSeen, RepositorySeen, AppSeen>;
 
 }  // namespace fluxpg::supervisor

@@ -137,6 +137,8 @@ struct NodeState {
   // up. It is set aside for good, and copied from the primary again, because both may have used the
   // same timeline for different writes.
   bool clones_postgres = false;
+  // The app has had a database, so an empty one needs an operator's order.
+  bool has_met_database = false;
   bool operator==(const NodeState&) const = default;
 
   template <class State>

@@ -33,6 +33,12 @@ inline constexpr ProblemKind kProblemKinds[] = {
     // The surviving node does not [recover by
     // itself](../internals/protocols/recovery.md#without-an-operator). The message says why.
     {"recovery-needs-operator", "Start the lost voters, or run `fluxpgctl recover`."},
+    // No node has the app's database, and the nodes [make no empty
+    // one](../tasks/restore-everything.md#if-the-nodes-wait). The message says why.
+    {"no-database", "Remove the cause that the message names, or start a node that has the data."},
+    // On Flux, PostgreSQL's folder is no volume of the app. If the cluster has data, [move it to a
+    // second app](../tasks/enlarge-disks.md#on-flux).
+    {"no-volume", "Take containerData from the output of `fluxpgctl init --flux`."},
     // The daemon still lacks its disk or its address, or has not tried its ports yet.
     {"starting", "Wait. If it lasts, remove the cause that the message names."},
     // The new database cannot be created or [imported](../tasks/move-in.md).

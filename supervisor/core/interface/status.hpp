@@ -163,7 +163,8 @@ struct NodeStatus {
   std::vector<Problem> problems;  // the worst first; changed by the functions below
   std::vector<Problem> warnings;
   std::vector<Suggestion> suggestions;
-  bool awaits_calm = false;  // this primary is about to move, and needs SessionsSeen
+  bool awaits_calm = false;          // this primary is about to move, and needs SessionsSeen
+  bool awaits_new_database = false;  // `found --new-database` would end this node's wait
   Commits commits = Commits::kUnknown;
   std::optional<bool> writable;  // a new session can commit on the primary; nullopt: not measured
   std::size_t instances = 0;     // that the cluster should have; 0: not known

@@ -84,6 +84,13 @@ class Liveness {
   std::map<NodeId, Times> times_;
 };
 
+// What tells whether the app has had a database.
+struct AppPast {
+  std::optional<RepositorySeen> repository = {};
+  TimePoint looked_at{};  // at the repository
+  AppSeen app = {};
+};
+
 struct Observation {
   const AgentConfig& config;
   const Signing& signing;
@@ -103,6 +110,7 @@ struct Observation {
   bool host_known = false;  // false: `host` was not read yet
   const PostgresSeen& postgres;
   const std::optional<PostgresSettingsChecked>& settings;
+  const AppPast& past;
   // false: the latest answers of the Flux API do not agree on them yet.
   bool instances_are_sure = true;
 

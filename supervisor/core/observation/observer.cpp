@@ -44,6 +44,7 @@ Observation Observer::observed(const Now& now) const {
           host_known_,
           postgres_,
           settings_,
+          past_,
           instances_are_sure_};
 }
 

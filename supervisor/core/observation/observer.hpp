@@ -45,6 +45,11 @@ class Observer {
   bool take(const HostStatus& input, Effects& out);
   bool take(const PostgresSeen& input) { return std::exchange(postgres_, input) != input; }
   void take(const PostgresSettingsChecked& input, Effects& out);
+  void take(const Now& now, const RepositorySeen& input) {
+    past_.repository = input;
+    past_.looked_at = now.boot;
+  }
+  bool take(const AppSeen& input) { return std::exchange(past_.app, input) != input; }
   void take(const StopRequested&) { stopping_ = true; }
   // An answer to this node's own reading of etcd.
   bool take(const Now& now, ViewStep step, const etcd::Result& result, Effects& out) {
@@ -113,6 +118,7 @@ class Observer {
   bool host_known_ = false;
   PostgresSeen postgres_;
   std::optional<PostgresSettingsChecked> settings_;
+  AppPast past_;
   bool stopping_ = false;
   DuplicateIds duplicate_ids_;
   gossip::AsymmetricLinks links_;

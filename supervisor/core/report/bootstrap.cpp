@@ -1,6 +1,7 @@
 #include "supervisor/core/report/bootstrap.hpp"
 
 #include "base/check.hpp"
+#include "supervisor/core/report/first_database.hpp"
 
 namespace fluxpg::report {
 
@@ -78,11 +79,7 @@ struct DoubtWords {
            "; which is to be kept only you can say: `fluxpgctl found --without ADDRESS` for the "
            "other";
   }
-  std::string operator()(const doubt::DatabaseIsExpected& it) const {
-    return "a node with the database " + it.system_id +
-           ": EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one. If the data is lost, restore a "
-           "backup, or remove the variable";
-  }
+  std::string operator()(const doubt::NoDatabase& it) const { return awaited(it.wait); }
   std::string operator()(const doubt::UnlistedMayCall& it) const {
     return "another " + whole_seconds(it.left) +
            ", in which older nodes that Flux no longer lists can call";

@@ -42,7 +42,8 @@ struct Settings {
   bool secret_is_password = false;  // CLUSTER_SECRET is not set
   // That the database accepted before this start; empty: not known.
   std::string kept_replication_password;
-  std::vector<std::string> warnings;  // about the variables
+  std::vector<std::string> warnings;                    // about the variables
+  std::map<std::string, std::string> secret_variables;  // also those of the backups
   std::string evictions = "enforce";
   std::string synchronous = "quorum";
   std::string recovery = "automatic";
@@ -102,6 +103,8 @@ struct Settings {
   bool import_follow = false;
   bool restores = false;  // RESTORE is set. Only the backup program reads its value
   std::string expected_system_id;
+  std::string new_database_until;
+  bool accepts_public_secrets = false;
   std::string postgres_settings;
   std::string postgres_check_program = "/usr/local/bin/check-settings";
   std::string setup_dir = "/docker-entrypoint-initdb.d";
@@ -116,6 +119,9 @@ struct Settings {
 
 // True if PostgreSQL, Patroni, etcd, gossip or HAProxy listens on this port, or will.
 bool is_port_of_cluster(const Settings& settings, std::uint16_t port);
+
+// Of a day such as "2026-12-24", in UTC. nullopt: the text is no day.
+std::optional<WallPoint> end_of_day(const std::string& day);
 
 using Environment = std::function<std::optional<std::string>(const std::string& name)>;
 

@@ -102,6 +102,12 @@ void add_postgres(Rows& t) {
                    "encoding and locales of a new cluster"));
   t.push_back(text("postgres.expected_system_id", "EXPECTED_POSTGRES_SYSTEM_ID", Kind::kText,
                    AT(expected_system_id), "if set, no empty database is ever made"));
+  t.push_back(text("postgres.new_database_until", "NEW_DATABASE_UNTIL", Kind::kDay,
+                   AT(new_database_until),
+                   "after this day, an empty database needs `fluxpgctl found --new-database`"));
+  t.push_back(text("postgres.accept_public_secrets", "ACCEPT_PUBLIC_SECRETS", Kind::kFlag,
+                   AT(accepts_public_secrets),
+                   "make a new database although the Flux API shows its secrets"));
   t.push_back(text("postgres.import_from", "IMPORT_FROM", Kind::kPassword, AT(import_from),
                    "URL of a database that a new cluster copies"));
   t.push_back(text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow),

@@ -25,7 +25,8 @@ enum class Kind : std::uint8_t {
   kSecrets,
   kNetworks,
   kNodes,
-  kPlaces
+  kPlaces,
+  kDay
 };
 
 // A function that returns the setting's field.

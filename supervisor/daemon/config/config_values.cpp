@@ -8,6 +8,7 @@
 #include "base/ids.hpp"
 #include "base/search.hpp"
 #include "discovery/node_list.hpp"
+#include "discovery/parse.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
@@ -82,6 +83,8 @@ bool is_allowed_text(const Row& row, const std::string& text) {
       return discovery::parse_nodes(text).has_value();
     case Kind::kPlaces:
       return is_places(text);
+    case Kind::kDay:
+      return end_of_day(text).has_value();
     case Kind::kText:
       if (std::string_view(row.name) == "postgres.settings")
         return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
@@ -195,6 +198,11 @@ std::string to_text(Duration duration) {
   return std::to_string(to_ms(duration)) + "ms";
 }
 
+std::optional<WallPoint> end_of_day(const std::string& day) {
+  const auto begin = discovery::date_from_text(day + "T00:00:00Z");
+  return begin ? std::optional(*begin + std::chrono::hours(24)) : std::nullopt;
+}
+
 std::string allowed(const Row& row) {
   switch (row.kind) {
     case Kind::kName:
@@ -213,6 +221,8 @@ std::string allowed(const Row& row) {
       return spelling::joined(split(row.choices, '|'), " or ") + " is needed";
     case Kind::kAddress:
       return "an IPv4 address such as 198.18.0.11 is needed";
+    case Kind::kDay:
+      return "a day such as 2026-12-24 is needed";
     case Kind::kPath:
       return "an absolute path is needed";
     case Kind::kUrl:

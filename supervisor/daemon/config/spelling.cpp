@@ -206,6 +206,7 @@ std::string clean(const Row& row, const std::string& text) {
     // A valid path stays even with a blank at its end, because data may lie there.
     case Kind::kPath:
       return text.starts_with('/') && as_one_line(text) == text ? text : unquoted(text);
+    case Kind::kDay:
     case Kind::kText:
     case Kind::kPassword:
     case Kind::kSecrets:

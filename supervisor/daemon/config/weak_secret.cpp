@@ -62,23 +62,6 @@ std::string weak_secret_sentence(const std::string& setting, const std::string& 
                             : "set it on every node.");
 }
 
-std::string published_secret(const std::string& specification) {
-  for (const char* name :
-       {"CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_SUPERUSER_PASSWORD",
-        "POSTGRES_PASSWORD", "BACKUP_S3_KEY_SECRET", "BACKUP_URL"}) {
-    if (specification.find(name + std::string("=")) != std::string::npos)
-      return name;
-  }
-  return "";
-}
-
-std::string published_secret_sentence(const std::string& setting) {
-  return "everybody can read " + setting +
-         " in the app's specification: the Flux API shows it. Make a backup, because some hosts "
-         "delete the data when you turn on "
-         "the option Enterprise. Turn it on, then change all passwords.";
-}
-
 bool is_public(const std::string& address) {
   const auto is_in = [&](const char* prefix) { return address.rfind(prefix, 0) == 0; };
   const std::size_t dot = address.find('.');

@@ -1,4 +1,4 @@
-// Finds secrets in the configuration that an untrusted client could guess or read.
+// Finds secrets in the configuration that an untrusted client could guess.
 #pragma once
 
 #include <string>
@@ -15,11 +15,6 @@ std::string weak_secret(const Settings& settings);
 // `has_data`, the cluster runs already, and its nodes cannot all change the secret at once.
 std::string weak_secret_sentence(const std::string& setting, const std::string& address,
                                  bool has_data);
-
-// Returns the name of a setting whose secret is in the app's specification; empty if there is none.
-// The Flux API shows the specification to any visitor, except for enterprise apps.
-std::string published_secret(const std::string& specification);
-std::string published_secret_sentence(const std::string& setting);
 
 // True if untrusted clients can reach the address. False for loopback, private and test networks.
 bool is_public(const std::string& address);

@@ -247,7 +247,8 @@ std::string state_to_json(const supervisor::NodeState& state) {
                 {"recovered_from", to_text(state.recovered_from)},
                 {"peers", json::array()},
                 {"leave", nullptr},
-                {"clones_postgres", state.clones_postgres}};
+                {"clones_postgres", state.clones_postgres},
+                {"has_met_database", state.has_met_database}};
   for (const supervisor::Peer& peer : state.peers) {
     value["peers"].push_back(
         {{"node", to_text(peer.id)}, {"address", peer.address}, {"gossip_port", peer.gossip_port}});
@@ -317,8 +318,9 @@ Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& tex
       state.leave = supervisor::LeaveState{stage_from(leave.at("stage").get<std::string>()),
                                            whole_number<std::int64_t>(leave, "since_ms")};
     }
-    // The first files of format 2 lack it.
+    // The first files of format 2 lack these.
     state.clones_postgres = value.value("clones_postgres", false);
+    state.has_met_database = value.value("has_met_database", false);
     // A first start with a wrong APP_NAME finds no other node, and its user must be able to correct
     // the name.
     if (has_met_nobody(state))

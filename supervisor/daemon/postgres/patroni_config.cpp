@@ -67,6 +67,7 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.departed = run.departed;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);
+  in.restores = run.restores;
   if (!setup_steps(settings).empty())
     in.after_creation = settings.setup_program + " --close";
   in.postgresql_conf =

@@ -7,6 +7,7 @@
 
 #include "base/version.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
+#include "supervisor/daemon/config/public_secrets.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 #include "supervisor/daemon/runtime/daemon.hpp"
 
@@ -79,6 +80,7 @@ int main(int argc, char** argv) {
   if (print || check)
     return 0;
   loaded->settings.warnings = warnings;
+  loaded->settings.secret_variables = fluxpg::daemon::secrets_among(variables);
   continue_with(read_kept_secrets(settings), loaded->settings);
   return fluxpg::daemon::Daemon(settings).run();
 }

@@ -1,9 +1,13 @@
 // Puts a node together: its certificates, its gossip, the agent, and its source of nodes.
+#include <fluxpg/contract.h>
+
+#include <filesystem>
 #include <random>
 #include <set>
 
 #include "base/version.hpp"
 #include "gossip/wire/codec.hpp"
+#include "supervisor/daemon/config/mounts.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/postgres/upgrade/formats.hpp"
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
@@ -78,6 +82,9 @@ std::string Node::open_all() {
   const std::string weak = is_public(self_.address) ? weak_secret(context_.settings) : "";
   if (!weak.empty())
     weak_secret_ = weak_secret_sentence(weak, self_.address, true);
+  // Flux replaces all containers at each change. Elsewhere, a bare `docker run` is a fair trial.
+  if (context_.settings.patroni_manage && !context_.settings.flux_node_host_ip.empty())
+    volume_flaw_ = why_not_lasting(context_.settings.postgres_data_dir);
   // Programs that still run need the certificates of the real id.
   const bool keeps_certificates =
       !parts_.damage.empty() && read_file(postgres_tls(context_.settings).key);
@@ -140,8 +147,12 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.setup = setup_steps(s);
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   config.on_flux_host = !s.flux_node_host_ip.empty();
-  config.expected_database = s.expected_system_id;
-  config.fills_new_database = s.restores || !s.import_from.empty();
+  config.first_database = {.has_repository = std::filesystem::exists(FLUXPG_BACKUP_SETTINGS),
+                           .restores = s.restores,
+                           .expected_id = s.expected_system_id,
+                           .until = end_of_day(s.new_database_until),
+                           .accepts_public_secrets = s.accepts_public_secrets,
+                           .lacks_volume = !volume_flaw_.empty()};
   config.damage = parts_.damage;
   config.rules = s.rules;
   config.placement = {s.primary_on, s.move_after, s.move_rest};
@@ -176,15 +187,19 @@ void Node::open_poll(std::uint64_t seed) {
   source_ = &poll_.emplace(
       poll_config(), seed,
       [this](http::Request request, http::Callback done) {
-        const bool of_specification = request.url.find("/appspecifications/") != std::string::npos;
-        context_.http.start(std::move(request), [this, of_specification, done = std::move(done)](
-                                                    const http::Result& result) {
-          if (of_specification && result && result->status == 200) {
-            published_secret_ = published_secret(result->body);
-            flux_watch_->take_specification(result->body);
-          }
-          done(result);
-        });
+        const std::size_t route = request.url.rfind("/apps/appspecifications/");
+        if (route == std::string::npos) {
+          context_.http.start(std::move(request), std::move(done));
+          return;
+        }
+        const std::string base_url = request.url.substr(0, route);
+        context_.http.start(std::move(request),
+                            [this, base_url, done = std::move(done)](const http::Result& result) {
+                              app_watch_.take_specification(base_url, result);
+                              if (result && result->status == 200)
+                                flux_watch_->take_specification(result->body);
+                              done(result);
+                            });
       },
       [this](const discovery::Answer& answer) {
         flux_watch_->take(answer);

@@ -1,6 +1,5 @@
 // Adds to the agent's status what only the daemon knows, and gives it to those who ask through
 // gossip.
-#include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
@@ -46,9 +45,11 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   snapshot.add({"hosts-file", self, hosts_trouble_.sentence()});
   snapshot.add({"proxy-fails", self, haproxy_.trouble()});
   snapshot.add({"weak-secret", "", weak_secret_});
-  if (!published_secret_.empty())
-    snapshot.add({"weak-secret", "", published_secret_sentence(published_secret_),
-                  supervisor::Severity::kError, "published"});
+  app_watch_.describe(snapshot);
+  if (!volume_flaw_.empty())
+    snapshot.add({"no-volume", self,
+                  "the next change of the app deletes " + context_.settings.postgres_data_dir +
+                      ", because " + volume_flaw_});
   if (list_watch_)
     list_watch_->describe(snapshot);
   const std::string etcd_volume =

@@ -62,9 +62,22 @@ StatusReply evictions(const StatusRequest& request,
   return {0, "Asked to " + what + " evictions; `fluxpgctl status` shows when it is in force."};
 }
 
-StatusReply found(const StatusRequest& request, const std::function<void(OperatorCommand)>& tell) {
+StatusReply new_database(const NodeStatus& snapshot,
+                         const std::function<void(OperatorCommand)>& tell) {
+  if (!snapshot.awaits_new_database)
+    return {kExitDegraded,
+            "Nothing was changed, because this node does not wait for that order. `fluxpgctl "
+            "status` shows whether it has a database, or what it waits for."};
+  tell({OperatorCommand::What::kNewDatabase});
+  return {0, "The nodes may now make a new database; `fluxpgctl status` shows how far they are."};
+}
+
+StatusReply found(const StatusRequest& request, const NodeStatus& snapshot,
+                  const std::function<void(OperatorCommand)>& tell) {
+  if (request.args == std::vector<std::string>{"--new-database"})
+    return new_database(snapshot, tell);
   if (request.args.size() != 1 || !is_ipv4(request.args.front()))
-    return usage("found needs `--without` and an IPv4 address.");
+    return usage("found needs `--without` and an IPv4 address, or `--new-database`.");
   tell({OperatorCommand::What::kFoundWithout, request.args.front()});
   return {0,
           "The silence of " + request.args.front() +
@@ -135,7 +148,7 @@ StatusReply answer(const StatusRequest& request, const NodeStatus& snapshot,
   if (verb == "evictions")
     return evictions(request, tell);
   if (verb == "found")
-    return found(request, tell);
+    return found(request, snapshot, tell);
   if (verb == "leave")
     return answer_leave(request, snapshot, tell);
   if (verb == "recover")

@@ -36,7 +36,7 @@ def test_manual_deploys_on_flux(make_cluster, tmp_path):
     _, init = blocks("tasks/deploy-on-flux", "1. Make the database's component", own)  # no test pushes to a registry
     reader.here(tmp_path, init, with_docker_in(cluster))
     component = json.loads((tmp_path / "pg.json").read_text())
-    assert len(component["environmentParameters"]) == 14
+    assert len(component["environmentParameters"]) == 15
     use(cluster, component)
     cluster.start()
     primary = cluster.wait_healthy()

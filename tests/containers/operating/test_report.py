@@ -74,6 +74,9 @@ def test_report_of_a_start_that_fails(make_cluster):
     node.replace(env={"ADVERTISE_ADDRESS": node.address, "FLUX_API_URL": cluster.api,
                       "BACKUP_URL": f"s3://{MARK}key:{quote(secret('s3'), safe='')}@{cluster.subnet}.2/b",
                       "IMPORT_FROM": f"postgresql://{MARK}user:{quote(secret('source'), safe='')}@{cluster.subnet}.2/{MARK}database"})
+    wait_until("the log tells of the repository", lambda: "Problem no-database" in node.log())
+    assert "[no-database]" in assert_clean(node)
+    node.exec("fluxpgctl", "found", "--new-database")
     wait_for_status(node, "creation-failed")
     wait_until("the log has it", lambda: "Problem creation-failed" in node.log())
     text = assert_clean(node)

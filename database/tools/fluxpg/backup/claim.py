@@ -86,9 +86,13 @@ def inherited(claim: Claim, former: str, cluster: str, stanza: str) -> Claim:
     return claim._replace(returns_to=cluster) if claim.returns_to == former else claim
 
 
-def is_silent_long_enough(watch: Watch) -> bool:
+def time_left(watch: Watch) -> float:
     """After a loss, backups should go on soon. But a writer that was seen at work is probably in a failover."""
-    return watch.silence >= (GONE_AFTER_LIFE if watch.seen else GONE)
+    return (GONE_AFTER_LIFE if watch.seen else GONE) - watch.silence
+
+
+def is_silent_long_enough(watch: Watch) -> bool:
+    return time_left(watch) <= 0
 
 
 def may_take(watch: Watch, lacks_commits: Callable[[], bool]) -> bool:

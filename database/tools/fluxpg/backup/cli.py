@@ -18,10 +18,11 @@ Without a repository, or with --dumps, the commands now, list, extract and check
 For supervisord and Patroni:
   backup run                on every node: the primary starts each backup when it is due
   backup prove              the weekly restore test
-  backup restore            makes the data of a new cluster with RESTORE
+  backup restore            makes the data of a new cluster from the repository
   backup timeline           the highest timeline in the repository, for the first promotion after a recovery
 
 For fluxpgd:
+  backup look               what the repository holds, while no node has a database
   backup give-up-wal        discards the WAL that the repository does not take, because the disk needs the space
   backup make-dump          makes a nightly dump
   backup copy-dump TIME     copies one from another node
@@ -39,7 +40,7 @@ from pathlib import Path
 
 from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
-from . import commands, extract, restore_test, restore, service, settings, wal_queue
+from . import commands, extract, look, restore_test, restore, service, settings, wal_queue
 from .dumps import commands as dump_commands
 from .dumps import copies, making, shelf
 from .errors import Failed
@@ -50,6 +51,7 @@ VERBS: dict[str, Verb] = {
     "run": service.run, "restore": restore.restore, "check": commands.check, "prove": restore_test.run,
     "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
     "give-up-wal": lambda _: wal_queue.make_room(settings.WAL), "activate": commands.activate, "take-over": commands.take_over,
+    "look": look.show,
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 ON_A_NODE = Path(SUPERVISOR_SOCKET)
 

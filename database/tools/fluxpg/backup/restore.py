@@ -1,4 +1,4 @@
-"""`backup restore`: Patroni calls it to make the data of a new cluster with RESTORE."""
+"""`backup restore`: Patroni calls it to make the data of a new cluster, with RESTORE or when fluxpgd has found the backups abandoned."""
 import contextlib
 import os
 import secrets
@@ -28,17 +28,17 @@ class Restoring:
 
     def __init__(self, own: Settings) -> None:
         self.own = own
-        text = f"RESTORE={own.restore}: {cluster.patroni().get('name')} has been restoring since {utc(time.time())}"
+        text = f"{_name(own)}: {cluster.patroni().get('name')} has been restoring since {utc(time.time())}"
         last = peers.last_told(own)
         failed = [each for each in (last.report.conditions if last else []) if each.subject == _failed_subject(own)]
         self.conditions = [peers.failure("restoring", text), *failed]
-        self.next, self.watch = 0.0, writer.kept_watch()
+        self.next, self.watch = 0.0, _first_watch(own)
 
     def beat(self) -> None:
         if time.monotonic() >= self.next:
             self.next = time.monotonic() + 10
             with contextlib.suppress(Failed):  # the restore tells of a store that is away
-                self.watch = writer.look(self.watch, SOURCE)
+                self.watch = writer.look(self.watch, _source(self.own))
                 writer.keep_watch(self.watch)
             _tell(self.own, self.conditions, self.watch)
             self.check_others()
@@ -56,15 +56,37 @@ class Restoring:
         return database is not None
 
 
+def _name(own: Settings) -> str:
+    return f"RESTORE={own.restore}" if own.restore else "the automatic restore"
+
+
+def _source(own: Settings) -> str:
+    """RESTORE_FROM counts only with RESTORE."""
+    return SOURCE if own.restore else CONF
+
+
+def _first_watch(own: Settings) -> claim.Watch:
+    """fluxpgd has already waited out the claim. So the restored cluster is no drill, and need not wait again for the repository."""
+    return writer.kept_watch() if own.restore else writer.kept_watch(writer.WATCH_BEFORE_RESTORE)._replace(seen=False)
+
+
+def _held_back(own: Settings, watch: claim.Watch) -> list[Condition]:
+    """A drill must not page anybody, but a restore after a loss that fails should. So does one that no longer reaches the claim."""
+    if not own.restore:
+        return []
+    if watch.seen:
+        return [outside.BESIDE]
+    is_watching = bool(watch.sign) and time.clock_gettime(time.CLOCK_BOOTTIME) - watch.looked <= claim.BLIND
+    return [outside.FOR_NOW] if is_watching and watch.silence < claim.GONE else []
+
+
 def _failed_subject(own: Settings) -> str:
     return f"restore {own.restore}"
 
 
 def _tell(own: Settings, conditions: list[Condition], watch: claim.Watch) -> None:
-    """A drill must not page anybody, but a restore after a loss that fails should."""
-    held_back = [outside.BESIDE] if watch.seen else [outside.FOR_NOW] if watch.sign and watch.silence < claim.GONE else []
     causes = [each.text for each in conditions if each.subject == _failed_subject(own)]  # `status` shows the summary above all problems
-    peers.tell_all(own, Report(conditions + held_back, ". ".join(["no database yet", *causes])))
+    peers.tell_all(own, Report(conditions + _held_back(own, watch), ". ".join(["no database yet", *causes])))
 
 
 def restore(own: Settings) -> None:
@@ -73,15 +95,18 @@ def restore(own: Settings) -> None:
     except (Failed, OSError) as error:
         if not (DATA / "PG_VERSION").exists():
             shutil.rmtree(NEW, ignore_errors=True)
-        text = f"RESTORE={own.restore} failed on {cluster.patroni().get('name')}, and is tried again: {error}"
+        text = f"{_name(own)} failed on {cluster.patroni().get('name')}, and is tried again: {error}"
         _tell(own, [peers.failure(_failed_subject(own), text)], writer.kept_watch())
-        raise Failed(f"RESTORE={own.restore} failed: {error}") from None
+        raise Failed(f"{_name(own)} failed: {error}") from None
 
 
 def _choose(own: Settings) -> tuple[str, float, str]:
     """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
+    if own.restore and not own.target and _has_outlived_source():
+        return CONF, LATEST, (f"that is this app's own latest state, because it has gone on after the end of {own.restore_from}. To restore "
+                              "that one again, set another BACKUP_PATH")
     if not own.target:
-        return SOURCE, LATEST, ""
+        return _source(own), LATEST, ""
     remark = ""
     if (found := writer.read_claim(CONF)) and (restore_point := claim.noted_as(found, own.restore_point)):
         if not _reads_another_store() or _has_gone_on(found, restore_point):
@@ -91,6 +116,16 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     moment = moments.parse(own.target).timestamp()
     reach.require_past(moment)
     return SOURCE, moment, remark
+
+
+def _has_outlived_source() -> bool:
+    """True for a second app that has replaced the first one, and still has RESTORE_FROM. A drill ends before its source does."""
+    if not _reads_another_store() or not (found := writer.read_claim(CONF)):
+        return False
+    source = writer.read_claim(SOURCE)
+    if source and found.at <= source.at + claim.GONE_AFTER_LIFE:
+        return False
+    return bool(store.backups_in(Stanza(CONF, writer.eras_of(found)[-1].stanza)))
 
 
 def _has_gone_on(found: claim.Claim, restore_point: str) -> bool:
@@ -144,7 +179,7 @@ def _restore(own: Settings) -> None:
         (NEW / file).unlink(missing_ok=True)  # the backup may have that of an earlier restore
         if text:
             (NEW / file).write_text(text)
-    print(f"RESTORE={own.restore}: restored {outcome.way.backup.label} up to {end}"
+    print(f"{_name(own)}: restored {outcome.way.backup.label} up to {end}"
           + (outcome.missing and f". INCOMPLETE: {outcome.missing}") + (gap and f". WARNING: {gap}"))
     while not restoring.check_others():  # this node may be cut off
         restoring.beat()

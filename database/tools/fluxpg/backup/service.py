@@ -137,18 +137,23 @@ def of_restore(own: Settings, said: Report, ownership: Ownership) -> Report:
     at, end = origin.restored()
     if own.restore_problem:
         # A corrected time may differ from the one that was used. After a loss of the volumes, the cluster would then go back to it.
-        advice = "This cluster has its database, so set RESTORE=latest instead" + ", and remove RESTORE_FROM" * bool(own.restore_from)
+        advice = "This cluster has its database, so remove RESTORE" + " and RESTORE_FROM" * bool(own.restore_from)
         problems.append(peers.failure("variables", f"{own.restore_problem}. {advice}"))
     if own.restore and time.time() - at >= TELL_OF_RESTORE:
-        first += ". RESTORE has no effect, because there is a database"
+        first += ". Remove RESTORE: the nodes restore a lost database without it, and first make sure that it is lost"
     if time.time() - at < TELL_OF_RESTORE:
         first += f". This database was restored up to {end}"
-        with contextlib.suppress(FileNotFoundError):
-            problems.append(peers.failure("incomplete", f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. "
-                                                        f"Later writes are missing. To accept that, delete {DATA / INCOMPLETE}"))
-        with contextlib.suppress(FileNotFoundError):
-            text = f"{(DATA / SUBSCRIPTION_GAP).read_text()}. To end this warning, delete {DATA / SUBSCRIPTION_GAP}"
-            problems.append(peers.failure("subscriptions", text)._replace(severity="warning"))
+    if at and own.imports:
+        problems.append(peers.failure("import", f"IMPORT_FROM was not used, because the repository had a backup. This database was restored "
+                                                f"up to {end}. To accept that, remove IMPORT_FROM. To import instead, begin again with "
+                                                "empty volumes and another BACKUP_PATH"))
+    # Nobody may have been watching the restore, so these last.
+    with contextlib.suppress(FileNotFoundError):
+        problems.append(peers.failure("incomplete", f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. Later "
+                                                    f"writes are missing. To accept that, delete {DATA / INCOMPLETE} on all nodes"))
+    with contextlib.suppress(FileNotFoundError):
+        text = f"{(DATA / SUBSCRIPTION_GAP).read_text()}. To end this warning, delete {DATA / SUBSCRIPTION_GAP} on all nodes"
+        problems.append(peers.failure("subscriptions", text)._replace(severity="warning"))
     if own.restore_from:
         first += f". Remove RESTORE_FROM: a later restore would read the backups of {own.restore_from}"
     return said._replace(summary=first, conditions=problems)

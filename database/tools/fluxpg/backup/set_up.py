@@ -164,7 +164,7 @@ def app():
 
 
 def write_files():
-    for path in (OWN, CONF, SOURCE, PATRONI, writer.ROLE, writer.WATCH):
+    for path in (OWN, CONF, SOURCE, PATRONI, writer.ROLE, writer.WATCH, writer.WATCH_BEFORE_RESTORE):
         if os.path.exists(path):
             os.unlink(path)
     # Left by `backup check --restore`, and by a restore of an earlier version, if the container ended meanwhile.
@@ -175,7 +175,7 @@ def write_files():
     if not options and not os.environ.get("RESTORE"):
         return
     own = {"app": app(), "port": str(settings()["ports"]["postgres"]),
-           "restore": os.environ.get("RESTORE", ""), "restore-from": restore_from(),
+           "restore": os.environ.get("RESTORE", ""), "restore-from": restore_from(), "imports": bool(os.environ.get("IMPORT_FROM")),
            "database": os.environ.get("POSTGRES_DB") or os.environ.get("POSTGRES_USER", ""),
            "on-flux": os.getppid() == 1 and not settings().get("nodes"),  # only a node's entrypoint has that id
            "environment": {name: os.environ[name] for name in OF_AWS if name in os.environ}}
@@ -188,8 +188,6 @@ def write_files():
                                                 "archive_command": '/usr/local/bin/pgbackrest-push "%p"'}}
     except Failed as error:
         own["problem"] = str(error)
-    if own["restore"]:  # also if it cannot work: an empty database is not what was asked for
-        patroni["bootstrap"] = {"method": "restore", "restore": {"command": "/usr/local/bin/backup restore", "no_params": True}}
     write(OWN, json.dumps(own))
     write(PATRONI, json.dumps(patroni, indent=1))
 

@@ -46,6 +46,7 @@ class Settings(NamedTuple):
     database: str = ""  # POSTGRES_DB
     on_flux: bool = False
     restore_problem: str = ""  # why RESTORE is wrong
+    imports: bool = False  # IMPORT_FROM is set
 
     @property
     def restore_point(self) -> str:

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import time
+from pathlib import Path
 
 from . import eras, origin, pgbackrest, shelf, store
 from .claim import GONE, STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
@@ -12,6 +13,7 @@ from .settings import CONF, HOME
 
 ROLE = HOME / "backup-role"  # as the service has found it last
 WATCH = HOME / "backup-watch"  # a restore begins it, and the service goes on
+WATCH_BEFORE_RESTORE = HOME / "backup-watch-before-restore"  # of `backup look`
 KEYS = {field: STORED_AS.get(field, field) for field in Claim._fields}
 
 TAKE_OVER = "`fluxpgctl backup take-over`"
@@ -98,12 +100,12 @@ def look(watch: Watch, conf: str = CONF) -> Watch:
     return watch.after(json.dumps([claim, tips]), time.clock_gettime(time.CLOCK_BOOTTIME))
 
 
-def kept_watch() -> Watch:
+def kept_watch(file: Path = WATCH) -> Watch:
     with contextlib.suppress(OSError, ValueError, TypeError):
-        return Watch(*json.loads(WATCH.read_text()))
+        return Watch(*json.loads(file.read_text()))
     return Watch()
 
 
-def keep_watch(watch: Watch) -> None:
+def keep_watch(watch: Watch, file: Path = WATCH) -> None:
     with contextlib.suppress(OSError):
-        WATCH.write_text(json.dumps(watch))
+        file.write_text(json.dumps(watch))

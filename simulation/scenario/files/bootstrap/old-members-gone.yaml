@@ -1,5 +1,5 @@
 # Three of five nodes are wiped and hear the other two. Then Flux replaces those at new addresses. No
-# data is left, so the five make a new cluster.
+# data is left, and the five make no empty database in its place.
 runs: [sim]
 nodes: 5
 spares: 2
@@ -9,7 +9,5 @@ faults:
   - {at: 30s, fault: disk-lost, on: [node-3, node-4], for: 1h}
   - {at: 31s, fault: row-removed, on: [node-3, node-4]}
   - {at: 35s, fault: node-starts, on: [node-5, node-6]}
-expect:
-  - {from: 90s, within: 4m, that: {clusters: 2}}
 never:
-  - {until: 90s, that: {clusters: "> 1"}}
+  - {that: {clusters: "> 1"}}

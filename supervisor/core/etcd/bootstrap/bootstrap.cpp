@@ -31,6 +31,7 @@ bool has_promised(const NodeState& state, std::uint64_t round, const std::string
 void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) {
   const NodeState& state = observed.state;
   doing_.clear();
+  lacks_database_ = false;
   if (state.cluster())
     return start_late_founders(now, observed, out);
   if (!observed.has_no_etcd_data())
@@ -59,6 +60,7 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
   }
   const std::vector<Doubt> doubts = bootstrap_doubts(now, observed, without_);
   doing_ = report::activities_of(doubts);
+  lacks_database_ = founders_lack_database(now, observed, without_);
   if (!doubts.empty()) {
     ready_since_ = kNever;
     return stop_postgres(now, observed, out);

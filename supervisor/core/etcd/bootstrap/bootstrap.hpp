@@ -40,6 +40,8 @@ class Bootstrap {
   // this one.
   void commit(const Now& now, const Observation& observed, Effects& out);
   const std::vector<Activity>& doing() const { return doing_; }
+  // As founders_lack_database(), at the last tick.
+  bool lacks_database() const { return lacks_database_; }
 
   // True if this node's plan was committed while the node was away, and the cluster has evicted the
   // node since.
@@ -73,6 +75,7 @@ class Bootstrap {
   // The promise itself is in NodeState, which is on disk. All of this may be lost in a restart.
   Excluded without_;
   std::vector<Activity> doing_;
+  bool lacks_database_ = false;
   TimePoint ready_since_ = kNever;  // this node has had no doubt since; kNever: it has one
   TimePoint promised_at_{};         // or started; the plan has `founding_patience` from then on
   TimePoint last_tick_{};

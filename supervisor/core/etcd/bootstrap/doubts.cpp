@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
+#include "supervisor/core/observation/database_choice.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -148,10 +149,8 @@ Duration time_left_for_calls(const Now& now, const Observation& observed,
   return left;
 }
 
-std::optional<Doubt> doubt_about_new_database(const Now& now, const Observation& observed,
-                                              const Candidates& candidates) {
-  if (!observed.config.may_create_database())
-    return doubt::DatabaseIsExpected{observed.config.expected_database};
+std::optional<Doubt> doubt_about_calls(const Now& now, const Observation& observed,
+                                       const Candidates& candidates) {
   if (observed.config.listing.from_nodes || !observed.listing.has_good_answer())
     return std::nullopt;
   const Duration left = time_left_for_calls(now, observed, candidates);
@@ -217,6 +216,13 @@ std::vector<Doubt> doubts_about_nodes(const Now& now, const Observation& observe
   return doubts;
 }
 
+bool founders_lack_database(const Now& now, const Observation& observed, const Excluded& without) {
+  if (!observed.config.runs_patroni || !doubts_about_nodes(now, observed, without).empty())
+    return false;
+  const PostgresCopies copies = copies_among(bootstrap_candidates(observed, without));
+  return !copies.furthest && copies.doubts.empty();
+}
+
 std::vector<Doubt> bootstrap_doubts(const Now& now, const Observation& observed,
                                     const Excluded& without) {
   std::vector<Doubt> doubts = doubts_about_nodes(now, observed, without);
@@ -224,8 +230,13 @@ std::vector<Doubt> bootstrap_doubts(const Now& now, const Observation& observed,
   const PostgresCopies copies = copies_among(candidates);
   doubts.insert(doubts.end(), copies.doubts.begin(), copies.doubts.end());
   if (!copies.furthest && copies.doubts.empty()) {
-    if (auto found = doubt_about_new_database(now, observed, candidates))
+    if (auto found = doubt_about_calls(now, observed, candidates))
       doubts.push_back(std::move(*found));
+  }
+  if (founders_lack_database(now, observed, without)) {
+    const DatabaseChoice choice = choose_database(now, observed);
+    if (const auto* wait = std::get_if<DatabaseWait>(&choice))
+      doubts.emplace_back(doubt::NoDatabase{*wait});
   }
   if (observed.standing(observed.self()) == Standing::kTwin)
     doubts.emplace_back(doubt::IsTwin{});

@@ -4,7 +4,7 @@
 // A node has no doubt if all of this holds:
 // - It knows which nodes there are.
 // - None of them can hold a cluster's data, and more than half of them are here.
-// - It is clear which database the new cluster keeps, or that there is none.
+// - It is clear which database the new cluster keeps, restores or creates.
 #pragma once
 
 #include <set>
@@ -29,6 +29,8 @@ std::uint32_t count_nodes(const Now& now, const Observation& observed, const Exc
 // The first two conditions.
 std::vector<Doubt> doubts_about_nodes(const Now& now, const Observation& observed,
                                       const Excluded& without);
+// True if they hold, and no node has a database. Then choose_database() decides the third.
+bool founders_lack_database(const Now& now, const Observation& observed, const Excluded& without);
 // All three. Empty: a cluster may be created.
 std::vector<Doubt> bootstrap_doubts(const Now& now, const Observation& observed,
                                     const Excluded& without);

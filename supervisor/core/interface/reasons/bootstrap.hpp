@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "supervisor/core/interface/reasons/first_database.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -60,8 +61,8 @@ struct UnknownCopy {
 struct SeveralDatabases {
   std::map<std::string, std::vector<NodeAt>> holders;  // by the system identifier
 };
-struct DatabaseIsExpected {
-  std::string system_id;
+struct NoDatabase {
+  DatabaseWait wait;
 };
 struct UnlistedMayCall {
   Duration left{};
@@ -71,12 +72,12 @@ struct IsTwin {};
 
 }  // namespace doubt
 
-using Doubt = std::variant<doubt::UnresolvedName, doubt::NoAddresses, doubt::ShortList,
-                           doubt::ClusterMayCall, doubt::UnknownInstances, doubt::NoGoodAnswer,
-                           doubt::TooFewAnswers, doubt::OwnDiskIsUnread, doubt::KnowsCluster,
-                           doubt::MayHaveEtcdData, doubt::ListedAndSilent, doubt::NoMajorityHere,
-                           doubt::UnknownCopy, doubt::SeveralDatabases, doubt::DatabaseIsExpected,
-                           doubt::UnlistedMayCall, doubt::IsTwin>;
+using Doubt =
+    std::variant<doubt::UnresolvedName, doubt::NoAddresses, doubt::ShortList, doubt::ClusterMayCall,
+                 doubt::UnknownInstances, doubt::NoGoodAnswer, doubt::TooFewAnswers,
+                 doubt::OwnDiskIsUnread, doubt::KnowsCluster, doubt::MayHaveEtcdData,
+                 doubt::ListedAndSilent, doubt::NoMajorityHere, doubt::UnknownCopy,
+                 doubt::SeveralDatabases, doubt::NoDatabase, doubt::UnlistedMayCall, doubt::IsTwin>;
 
 namespace plan_refusal {
 

@@ -1,2 +1,3 @@
-fluxpg_module(fluxpg_database commits.cpp database.cpp database_servers.cpp database_setup.cpp own_name.cpp patroni.cpp patroni_defaults.cpp)
+fluxpg_module(fluxpg_database commits.cpp database.cpp database_servers.cpp database_setup.cpp first_database.cpp own_name.cpp
+  patroni.cpp patroni_defaults.cpp)
 target_link_libraries(fluxpg_database PUBLIC fluxpg_failover)

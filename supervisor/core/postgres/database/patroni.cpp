@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "supervisor/core/observation/database_choice.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
 
@@ -71,6 +72,23 @@ void Patroni::update_standing(const Observation& observed, Effects& out) {
   out.push(wanted_);
 }
 
+// A restore outlasts a repository that is away, but not a sign that the old cluster still runs.
+void Patroni::stop_restore(const Now& now, const Observation& observed, const DatabaseWait& wait,
+                           Effects& out) {
+  const bool writer_lives = std::holds_alternative<database_wait::WriterLives>(wait);
+  if (!writer_lives || !observed.host.patroni.is_up() || now.boot < retry_at_)
+    return;
+  retry_at_ = now.boot + kStartAgain;
+  out.push(StopPatroni{"the cluster whose backups it restores has given a sign of life"});
+}
+
+// Patroni deletes a new database whose first start fails, and begins again by itself. So a
+// restarted daemon, which does not know the earlier choice, must not let it make an empty one.
+bool Patroni::restored_so_far(const Observation& observed) const {
+  const FirstDatabaseSettings& settings = observed.config.first_database;
+  return is_configured() ? wanted_.restores : settings.restores || settings.has_repository;
+}
+
 void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Effects& out) {
   const EtcdView& view = observed.view;
   const bool down = observed.host.patroni.is_down();
@@ -104,8 +122,11 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   if (wanted.etcd_hosts.empty())
     return;
   const bool would_create = wanted.system_id_expected.empty() && !observed.host.postgres_data;
-  if (would_create && !observed.config.may_create_database())
-    return;
+  const DatabaseChoice choice = choose_database(now, observed);
+  if (const auto* wait = std::get_if<DatabaseWait>(&choice); wait != nullptr && would_create)
+    return stop_restore(now, observed, *wait, out);
+  wanted.restores =
+      would_create ? std::holds_alternative<RestoreDatabase>(choice) : restored_so_far(observed);
   wanted.standing = standing_tag(observed);
   wanted.departed = departed_;
   // A new database must start with its settings, because the first set-up may need a library or

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/reasons/first_database.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
@@ -17,6 +18,9 @@ class Patroni {
 
  private:
   void update_standing(const Observation& observed, Effects& out);
+  void stop_restore(const Now& now, const Observation& observed, const DatabaseWait& wait,
+                    Effects& out);
+  bool restored_so_far(const Observation& observed) const;
 
   RunPatroni wanted_;
   std::vector<std::string> departed_;

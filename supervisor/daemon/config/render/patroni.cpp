@@ -103,6 +103,12 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     for (const auto& [name, value] : in.parameters)
       text(out, name.c_str(), value);
   }
+  if (in.restores) {
+    text(out, "method", "restore");
+    const Map method(out, "restore");
+    text(out, "command", "/usr/local/bin/backup restore");
+    plain(out, "no_params", true);
+  }
   if (!in.after_creation.empty())
     text(out, "post_bootstrap", in.after_creation);
   out << YAML::Key << "initdb" << YAML::Value << YAML::BeginSeq;

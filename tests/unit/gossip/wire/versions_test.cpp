@@ -44,6 +44,15 @@ TEST(Versions, NewFieldsOfAnnouncementAreForwarded) {
   EXPECT_EQ(encode(*heard), encode(ping));
 }
 
+// That node would take a nil for a new field, and refute the announcement as not its own.
+TEST(Versions, AnnouncementOfOlderNodeIsForwardedWithoutNewFields) {
+  Ping ping = std::get<Ping>(fixed_messages()[1].second);
+  const std::size_t size = encode(ping).size();
+  ping.rumors[0].info->orders_new_database = true;
+  EXPECT_EQ(encode(ping).size(), size + 1);
+  EXPECT_EQ(decode(encode(ping)), Message(ping));
+}
+
 TEST(Versions, AbsentOptionalFieldsAreNone) {
   std::string frame = encode(Ack{});
   ASSERT_EQ(frame.substr(2, 2), "\x02\x96") << "an Ack of six fields, the last of them optional";

@@ -186,9 +186,9 @@ void CoreFixture::open_record(record::Record record) {
 }
 
 Observation CoreFixture::observed() const {
-  return {config,    signing, gossip,    listing, view,     persistent,           liveness,
-          unclaimed, started, instances, unwell,  stopping, majority_heard_since, leaderless_since,
-          host,      true,    postgres,  settings};
+  return {config,    signing, gossip,    listing,  view,     persistent,           liveness,
+          unclaimed, started, instances, unwell,   stopping, majority_heard_since, leaderless_since,
+          host,      true,    postgres,  settings, past};
 }
 
 void CoreFixture::pass(Duration time) {

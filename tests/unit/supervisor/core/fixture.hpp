@@ -122,6 +122,7 @@ class CoreFixture {
   HostStatus host;
   PostgresSeen postgres;
   std::optional<PostgresSettingsChecked> settings;
+  AppPast past{.app = {.has_history = true}};
   Random random{7};
   Effects out{persistent, 7};
 

@@ -22,7 +22,7 @@ fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_render yaml
           os/inbox_test.cpp etcd/processes_test.cpp postgres/settings_check_test.cpp status/status_answers_test.cpp
           status/status_socket_test.cpp os/supervisord_test.cpp postgres/patroni_client_test.cpp postgres/wal_end_test.cpp
           postgres/wal_receiver_test.cpp os/bulletin_board_test.cpp os/tool_report_test.cpp postgres/changes_test.cpp
-          config/typed_test.cpp config/backup_url_test.cpp)
+          config/typed_test.cpp config/backup_url_test.cpp config/public_secrets_test.cpp)
 fluxpg_test(gossip_traffic_test sim TIMEOUT 300 LINK fluxpg_checks fluxpg_proxy fluxpg_gossip_wire fluxpg_msgpack
   SOURCES os/traffic_test.cpp ../../gossip/core/network.cpp ../../gossip/wire/newer_version.cpp)
 

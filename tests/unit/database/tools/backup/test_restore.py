@@ -1,10 +1,11 @@
 """Which state a new cluster with RESTORE gets."""
+import time
 from types import SimpleNamespace
 
 import pytest
 
 from fluxpg.backup import restore, service
-from fluxpg.backup.claim import Claim
+from fluxpg.backup.claim import Claim, Watch
 from fluxpg.backup.plan import LATEST
 from fluxpg.backup.settings import CONF, SOURCE, Settings
 from fluxpg.common.report import Report
@@ -23,7 +24,25 @@ def test_time_that_an_older_release_has_used_is_not_restored_again(monkeypatch, 
     assert (conf, moment == LATEST) == (CONF if goes_on else SOURCE, goes_on)
 
 
+@pytest.mark.parametrize("own_at, source_at, has_backups, wanted", [(9000, 1000, True, CONF), (9000, None, True, CONF), (9000, 8900, True, SOURCE),
+                                                                    (9000, 1000, False, SOURCE), (None, 1000, False, SOURCE)])
+def test_second_app_that_has_outlived_the_first_keeps_its_own_state(monkeypatch, own_at, source_at, has_backups, wanted):
+    renewed = {CONF: own_at, SOURCE: source_at}
+    monkeypatch.setattr(restore.writer, "read_claim", lambda conf: renewed[conf] and Claim("1", renewed[conf]))
+    monkeypatch.setattr(restore.store, "path", lambda conf: conf)
+    monkeypatch.setattr(restore.store, "backups_in", lambda _: ["a backup"] * has_backups)
+    monkeypatch.setattr(restore.store, "stanzas", lambda _: ["main"])
+    assert restore._choose(OWN._replace(restore="latest", target=""))[:2] == (wanted, LATEST)
+
+
+@pytest.mark.parametrize("wish, seen, age, is_held_back", [("", True, 0, False), ("latest", True, 100, True), ("latest", False, 0, True),
+                                                           ("latest", False, 100, False)])
+def test_only_a_possible_drill_holds_alerts_back(wish, seen, age, is_held_back):
+    looked = time.clock_gettime(time.CLOCK_BOOTTIME) - age
+    assert bool(restore._held_back(OWN._replace(restore=wish), Watch("sign", looked, looked, seen))) == is_held_back
+
+
 def test_cluster_with_a_database_is_not_told_to_correct_its_time():
     own = OWN._replace(restore_problem="RESTORE is not allowed")
     problem, = service.of_restore(own, Report([], ""), SimpleNamespace(outside=lambda: None)).conditions
-    assert "set RESTORE=latest instead, and remove RESTORE_FROM" in problem.text
+    assert "remove RESTORE and RESTORE_FROM" in problem.text

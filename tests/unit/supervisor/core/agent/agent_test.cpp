@@ -25,6 +25,7 @@ struct StuckFounder : ::testing::Test {
     AgentConfig config = core.config;
     agent = std::make_unique<Agent>(config, core.signing, persistent, core.now);
     handle(InstancesKnown{3});
+    handle(core.past.app);
     seen.etcd.state = Process::State::kRunning;
     seen.etcd_data = true;
     handle(seen);

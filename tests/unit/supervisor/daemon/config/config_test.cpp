@@ -210,12 +210,6 @@ TEST(WeakSecret, NamesItsSetting) {
   EXPECT_EQ(weak_secret(settings), "POSTGRES_PASSWORD");
 }
 
-TEST(PublishedSecret, IsVariableInSpecification) {
-  EXPECT_EQ(published_secret(R"({"environmentParameters":["APP_NAME=a","POSTGRES_SUPERUSER_PASSWORD=3f9c"]})"),
-            "POSTGRES_SUPERUSER_PASSWORD");
-  EXPECT_EQ(published_secret(R"({"environmentParameters":["APP_NAME=a"],"enterprise":"c2VjcmV0"})"), "");
-}
-
 TEST(PublicAddress, IsNotPrivate) {
   for (const char* address : {"203.0.113.7", "172.32.0.1", "198.20.0.1", "100.128.0.1"}) EXPECT_TRUE(is_public(address)) << address;
   for (const char* address : {"127.0.0.1", "10.1.2.3", "172.31.255.1", "192.168.1.1", "198.19.0.1", "100.64.0.1", "169.254.1.1"})

@@ -37,8 +37,9 @@ class FluxApp:
         self._adopt(node)
         return node
 
-    def list(self, nodes):
-        app = {"instances": len(nodes), "rows": [{"ip": f"{node.address}:16127"} for node in nodes]}
+    def list(self, nodes, **more):
+        """`more` has further fields of the mock's app."""
+        app = {"instances": len(nodes), "rows": [{"ip": f"{node.address}:16127"} for node in nodes], **more}
         if not self.is_encrypted:
             app["ports"] = {str(inside): outside for inside, outside in self.ports.items()}
         http(self.cluster.api + "/_mock/state", "PUT", {"apps": {self.name: app}})

@@ -1,0 +1,45 @@
+// What the agent and the runtime tell each other while no node has a database.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/time.hpp"
+
+namespace fluxpg::supervisor {
+
+struct FirstDatabaseSettings {
+  bool has_repository = false;          // a BACKUP_... variable is set, rightly or not
+  bool restores = false;                // RESTORE is set
+  std::string expected_id = {};         // EXPECTED_POSTGRES_SYSTEM_ID
+  std::optional<WallPoint> until = {};  // the end of the day NEW_DATABASE_UNTIL
+  bool accepts_public_secrets = false;  // ACCEPT_PUBLIC_SECRETS
+  bool lacks_volume = false;            // the data would not outlast this container
+};
+
+// Reads this cluster's path in the backup repository. The answer is RepositorySeen.
+struct LookAtRepository {};
+
+struct RepositorySeen {
+  enum class State : std::uint8_t {
+    kUnknown,
+    kEmpty,     // proved by a listing that has worked
+    kNoBackup,  // a database has used the path, but no backup of it is there
+    kBackups
+  } state = State::kUnknown;
+  std::string why = {};  // for kUnknown and kNoBackup
+  // For kBackups. The cluster that has made them renews a claim there while it runs.
+  bool claim_was_renewed = false;  // since this node's first look
+  Duration claim_lasts = {};       // from this look on, if it is not renewed again
+};
+
+// What the Flux API has said about the app's specification, and about its earlier ones.
+struct AppSeen {
+  bool has_history = false;                  // false: the API has not told the earlier ones yet
+  std::optional<WallPoint> registered = {};  // nullopt: this API does not know such dates
+  std::string public_secret = {};            // a variable whose value is public; empty: none
+  bool operator==(const AppSeen&) const = default;
+};
+
+}  // namespace fluxpg::supervisor
