@@ -301,6 +301,8 @@ const std::map<std::string, OnHost> kOnHosts = {
        for (const std::size_t silent : d.to)
          say_to(s, h, What::kFoundWithout, s.host(silent).address);
      }},
+    {"new-database",
+     [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kNewDatabase, ""); }},
     {"recover",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        supervisor::OperatorCommand says{What::kRecover};

@@ -267,6 +267,8 @@ const std::vector<FaultWord> kWords = {
      true,
      true,
      false},
+    at_once("new-database", "an operator runs fluxpgctl found --new-database on the node",
+            {Need::kStatusSocket}),
     {"recover",
      "an operator runs fluxpgctl recover on the node, and confirms that the nodes in `to` are lost",
      {Need::kStatusSocket},

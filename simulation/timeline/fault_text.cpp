@@ -111,6 +111,7 @@ constexpr std::pair<const char*, const char*> kTexts[] = {
     {"node-leaves", "operator: fluxpgctl leave on %"},
     {"leave-cancelled", "operator: fluxpgctl leave --cancel on %"},
     {"found-without", "operator: bootstrap without &"},
+    {"new-database", "operator: fluxpgctl found --new-database on %"},
     {"recover", "operator: fluxpgctl recover on %"},
     {"rejoin", "operator: fluxpgctl recover --rejoin on %"},
     {"removed-by-hand", "operator: etcdctl member remove %"},

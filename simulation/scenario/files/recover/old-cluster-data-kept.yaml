@@ -1,5 +1,5 @@
-# A node returns to a cluster that was created without it. It keeps its data and stays stopped. The
-# original updater deleted the data here.
+# A node returns to a cluster that an operator has started anew without it. It keeps its data and
+# stays stopped. The original updater deleted the data here.
 runs: [sim]
 lasts: 50m
 tolerates: [one-cluster, recorded-change]
@@ -7,6 +7,7 @@ faults:
   - {at: 10s, fault: host-vanishes, on: node-0, for: 30m}
   - {at: 10s, fault: row-removed, on: node-0, for: 30m}
   - {at: 10s, fault: disk-lost, on: [node-1, node-2], for: 1s}
+  - {at: 20m, fault: new-database, on: node-1}
 expect:
   - {from: 11s, within: 25m, that: {clusters: 2}}
   - {from: 35m, within: 5m, that: {says: {on: node-0, text: "stay down here"}}}
