@@ -2,17 +2,18 @@
 import fcntl
 import json
 import os
+import pathlib
 
 from waiting import run, wait_until
 
 POSTGRES = 999  # the user's id in the image
 STORE = 8  # the host of a store in the cluster's network
 INSTALL = "apt-get install -y --no-install-recommends"
-S3_KEY = "key-of-the-test"
+S3_KEY, S3_SECRET = "key-of-the-test", "secret-of-the-test"
 # Moto's own TLS ends connections in a way that pgBackRest takes for an error.
 MOTO = r"""cat /certificate /key > /pem
 printf 'listen s3\n mode http\n bind :443 ssl crt /pem\n server moto 127.0.0.1:5000\n' > /cfg; haproxy -D -f /cfg
-exec python3 -m moto.server -p 5000"""
+exec python3 /bucket_server.py"""
 
 
 def configure(cluster, env, args=()):
@@ -43,11 +44,59 @@ def with_certificate(command):
     return "sh", "-ec", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$(hostname -i) -keyout /key -out /certificate; {command}"
 
 
+class Bucket:
+    """The bucket `backups` on Debian's Moto, in a container of the cluster's network. With a key, Moto checks signatures."""
+
+    def __init__(self, cluster, key="", secret=""):
+        self.host = f"{cluster.subnet}.{STORE}"
+        self.url = f"s3://{key}:{secret}@{self.host}/backups?uri-style=path&storage-verify-tls=n"
+        image = server_image("s3", f"{INSTALL} python3-moto python3-flask python3-flask-cors openssl haproxy")
+        program = pathlib.Path(__file__).with_name("bucket_server.py")
+        self.container = cluster.run_beside(STORE, *with_certificate(f"{MOTO} {key} {secret}"), image=image,
+                                            args=[f"--volume={program}:/bucket_server.py:ro"])
+        wait_until("the bucket is made", lambda: self.names() == [])
+
+    def _control(self, verb, **given):
+        return json.loads(run("curl", "-fsSk", "--noproxy", "*", "-HContent-Type: application/json", "-d", json.dumps(given),
+                              f"https://{self.host}/_test/{verb}").stdout)
+
+    def keep_versions(self):
+        self._control("version")
+
+    def behave(self, delay=0, every=0, answer=429, only=""):
+        """Each request takes `delay` seconds longer. One of `every` whose "METHOD /address" matches `only` gets that `answer`.
+
+        An answer is a status, or "cut" for half of the body. Without arguments, the bucket works well again.
+        """
+        self._control("behave", delay=delay, every=every, answer=answer, only=only)
+
+    def requests(self):
+        """Returns those since the last call, as "METHOD /address". A spoiled one ends with " -> ANSWER"."""
+        return self._control("requests")
+
+    def names(self, pattern=""):
+        return self._control("names", pattern=pattern)
+
+    def delete(self, pattern=""):
+        """Deletes objects as the key can: a versioned bucket keeps their old versions."""
+        self._control("delete", pattern=pattern)
+
+    def put(self, name, content, times=1):
+        self._control("put", name=name, content=content, times=times)
+
+
+def signed_bucket(cluster, versioned=False, key=S3_KEY, secret=S3_SECRET):
+    """Returns a Bucket that checks signatures, and that BACKUP_URL names on all nodes."""
+    bucket = Bucket(cluster, key, secret)
+    if versioned:
+        bucket.keep_versions()
+    configure(cluster, {"BACKUP_URL": bucket.url})
+    return bucket
+
+
 def s3_store(cluster):
-    """Returns the container of an S3 server that all nodes use as their store. It is Debian's Moto, which checks no signature."""
-    image = server_image("s3", f"{INSTALL} python3-moto python3-flask python3-flask-cors openssl haproxy")
-    server = cluster.run_beside(STORE, *with_certificate(MOTO), image=image)
-    wait_until("the bucket is made", lambda: run("curl", "-fsk", "--noproxy", "*", "-XPUT", f"https://{cluster.subnet}.{STORE}/backups"))
+    """Returns the container of an S3 server that all nodes use as their store. It takes any key."""
+    server = Bucket(cluster).container
     configure(cluster, {"BACKUP_TYPE": "s3", "BACKUP_S3_BUCKET": "backups", "BACKUP_S3_ENDPOINT": "store",
                         "BACKUP_S3_REGION": "us-east-1", "BACKUP_S3_KEY": S3_KEY, "BACKUP_S3_KEY_SECRET": S3_KEY,
                         "BACKUP_S3_URI_STYLE": "path", "BACKUP_STORAGE_HOST": f"{cluster.subnet}.{STORE}",
