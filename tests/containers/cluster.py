@@ -49,6 +49,7 @@ class Node:
         self.folder = cluster.folder / str(host)  # holds the volumes; the mount point of an own disk
         self.folder.mkdir()
         self.volumes = dict(VOLUMES)
+        self.port = 5432  # at which the test reaches its PostgreSQL
         self.exists = self.running = False
         self._generation = 0
         self._state = None  # what Docker has last said about the container
@@ -135,7 +136,7 @@ class Node:
         return json.loads(run("nsenter", "-t", pid, "-n", "curl", "-fsS", "-m20", "--noproxy", "*", f"http://127.0.0.1:8008{path}").stdout)
 
     def connect(self, **parameters):
-        return Session(**{"host": self.address, "port": 5432, "user": "postgres", "dbname": "postgres",
+        return Session(**{"host": self.address, "port": self.port, "user": "postgres", "dbname": "postgres",
                           "password": self.env["POSTGRES_SUPERUSER_PASSWORD"], **parameters})
 
     def rows(self, statement, values=None, timeout=120, **parameters):

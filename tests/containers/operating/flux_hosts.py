@@ -30,6 +30,7 @@ class FluxApp:
     def _adopt(self, node):
         node.env = dict(each.split("=") for each in COMPONENT["environmentParameters"] if each.startswith("HOST_")) | node.env
         node.env |= {"ADVERTISE_ADDRESS": None, "FLUX_NODE_HOST_IP": node.address, "FLUX_APP_NAME": self.name}
+        node.port = PORTS[5432]
         node.args += ["--hostname=pg", f"--add-host=fluxnode.service:{self.cluster.subnet}.9"]
 
     def add(self):
