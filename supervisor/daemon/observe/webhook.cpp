@@ -30,26 +30,55 @@ Format format_by_url(const std::string& host, const std::string& path) {
   return host == "ntfy" || host.starts_with("ntfy.") ? Format::kNtfy : Format::kJson;
 }
 
-std::string escaped_for(Format format, const std::string& line) {
+bool is_digit(char c) {
+  return c >= '0' && c <= '9';
+}
+bool is_letter_or_digit(char c) {
+  return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+// True if no chat service gives the character a meaning between these neighbours.
+bool is_inert(char before, char c, char after) {
+  if (c == '_')
+    return is_letter_or_digit(before) && is_letter_or_digit(after);
+  if (c == '.' || c == ':' || c == ']') {
+    const bool ends_word = after == ' ' || after == '.';
+    return ends_word || (is_digit(before) && is_digit(after));
+  }
+  const bool is_ascii = static_cast<unsigned char>(c) < 0x80;
+  return !is_ascii || is_letter_or_digit(c) ||
+         std::string_view(" !\"%'()+,-/;=?[").find(c) != std::string_view::npos;
+}
+
+// Unicode has a wide form of each ASCII sign, from U+FF01 on. The wide dot still parts host names.
+std::string look_alike(char sign) {
+  if (sign == '`')
+    return "'";
+  if (sign == '.')
+    return "\u2024";
+  const int code = 0xff00 + sign - ' ';
+  return {'\xef', static_cast<char>(0x80 | ((code >> 6) & 0x3f)),
+          static_cast<char>(0x80 | (code & 0x3f))};
+}
+
+// A line has names that users have chosen. Escapes would not do, because the format does not tell
+// who reads it: Discord and Mattermost take Slack's format, and Mattermost also our JSON, but both
+// ignore `mrkdwn`, and look for mentions and links in the text.
+std::string inert_text(const std::string& line) {
+  const std::string padded = " " + timeline::plain(line, kLineBytes) + " ";
   std::string result;
-  for (const char c : timeline::plain(line, kLineBytes)) {
-    if (format == Format::kDiscord &&
-        std::string_view("\\*_~`|<>[]#").find(c) != std::string_view::npos)
-      result += '\\';
-    const bool entity = format == Format::kSlack && (c == '&' || c == '<' || c == '>');
-    result += !entity ? std::string(1, c)
-                      : std::string(c == '&'   ? "&amp;"
-                                    : c == '<' ? "&lt;"
-                                               : "&gt;");
+  for (std::size_t at = 1; at + 1 < padded.size(); ++at) {
+    const char c = padded[at];
+    result += is_inert(padded[at - 1], c, padded[at + 1]) ? std::string(1, c) : look_alike(c);
   }
   return result;
 }
 
-// Leaves out whole lines, so that no escape is cut in two.
+// Leaves out whole lines, so that no character is cut in two.
 std::string message_text(Format format, const Message& message) {
-  std::string text = format == Format::kNtfy ? "" : escaped_for(format, message.title);
+  std::string text = format == Format::kNtfy ? "" : inert_text(message.title);
   for (std::size_t i = 0; i < message.lines.size(); ++i) {
-    const std::string line = escaped_for(format, message.lines[i]);
+    const std::string line = inert_text(message.lines[i]);
     if (text.size() + line.size() > kMessageBytes)
       return text + "\nand " + std::to_string(message.lines.size() - i) + " more";
     text += (text.empty() ? "" : "\n") + line;
@@ -65,11 +94,16 @@ nlohmann::json payload(Format format, const Message& message, std::int64_t now_m
     return {{"content", text},
             {"allowed_mentions", {{"parse", nlohmann::json::array()}}},
             {"flags", kSuppressEmbeds}};
-  return {{"id", message.id},         {"kind", message.kind},
-          {"level", message.level},   {"app", message.app},
-          {"sender", message.sender}, {"at", report::iso_date(now_ms)},
-          {"title", message.title},   {"text", text},
-          {"codes", message.codes},   {"details", nlohmann::json::parse(message.details)}};
+  return {{"id", message.id},
+          {"kind", message.kind},
+          {"level", message.level},
+          {"app", message.app},
+          {"sender", message.sender},
+          {"at", report::iso_date(now_ms)},
+          {"title", inert_text(message.title)},
+          {"text", text},
+          {"codes", message.codes},
+          {"details", nlohmann::json::parse(message.details)}};
 }
 
 }  // namespace
@@ -116,10 +150,9 @@ http::Request request_for(const Webhook& webhook, const Message& message, std::i
     const std::string priority = message.level == "critical"  ? "5"
                                  : message.level == "warning" ? "4"
                                                               : "3";
-    request.headers.insert(
-        request.headers.end(),
-        {"Content-Type: text/plain; charset=utf-8",
-         "Title: " + timeline::plain(message.title, kLineBytes), "Priority: " + priority});
+    request.headers.insert(request.headers.end(),
+                           {"Content-Type: text/plain; charset=utf-8",
+                            "Title: " + inert_text(message.title), "Priority: " + priority});
     request.body = message_text(webhook.format, message);
   } else {
     request.headers.emplace_back("Content-Type: application/json");

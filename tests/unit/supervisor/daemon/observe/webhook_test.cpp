@@ -31,11 +31,29 @@ TEST(Webhook, ErrorsDoNotQuoteTheUrl) {
   EXPECT_EQ(delivery_of(http::Response{500, {}, "s3cret"}).error, "the webhook answered with HTTP status 500");
 }
 
+TEST(Webhook, NameIsNoMentionLinkOrMarkupInAnyFormat) {
+  const std::map<std::string, std::string> shown{
+      {"@everyone @here <@123> <!channel>", "＠everyone ＠here ＜＠123＞ ＜!channel＞"},
+      {"&#64;all #general ~town", "＆＃64;all ＃general ～town"},
+      {"[a](b) [c]: d", "[a］(b) [c］: d"},
+      {"https://x.test www.x.test tel:1 x.1a", "https：//x․test www․x․test tel：1 x․1a"},
+      {"*a* _b_ c__d ||e|| `f` $g$ :h: \\", "＊a＊ ＿b＿ c＿＿d ｜｜e｜｜ 'f' ＄g＄ ：h: ＼"},
+      {"at 18:00: node-1 (198.18.0.11:7946) lacks BACKUP_URL... [x-y]", "at 18:00: node-1 (198.18.0.11:7946) lacks BACKUP_URL... [x-y]"}};
+  for (const char* format : {"slack", "discord", "ntfy", "json"}) {
+    for (const auto& [name, inert] : shown) {
+      EXPECT_THAT(written(format, {name}).body, testing::HasSubstr(inert)) << format;
+      const http::Request of_app =
+          request_for(webhook_from("http://hook.test/x", format).value(), {"id", "test", "info", "shop", "a", name, {}}, 0);
+      const std::string whole = of_app.body + of_app.headers.at(of_app.headers.size() - 2);
+      EXPECT_THAT(whole, testing::HasSubstr(inert)) << format;
+      EXPECT_TRUE(name == inert || whole.find(name) == std::string::npos) << whole;
+    }
+  }
+}
+
 TEST(Webhook, TextStaysText) {
-  EXPECT_EQ(written("slack", {"<!channel> & *x*"}).body,
-            R"({"mrkdwn":false,"text":"shop?is down\n&lt;!channel&gt; &amp; *x*","unfurl_links":false,"unfurl_media":false})");
-  EXPECT_EQ(written("discord", {"@everyone [a](b) _x_"}).body,
-            R"({"allowed_mentions":{"parse":[]},"content":"shop?is down\n@everyone \\[a\\](b) \\_x\\_","flags":4})");
+  EXPECT_EQ(written("slack", {"a"}).body, R"({"mrkdwn":false,"text":"shop?is down\na","unfurl_links":false,"unfurl_media":false})");
+  EXPECT_EQ(written("discord", {"a"}).body, R"({"allowed_mentions":{"parse":[]},"content":"shop?is down\na","flags":4})");
   const http::Request ntfy = written("ntfy", {"a\xff\x1b"});
   EXPECT_EQ(ntfy.body, "a\xef\xbf\xbd?");
   EXPECT_THAT(ntfy.headers, testing::IsSupersetOf({"Title: shop?is down", "Priority: 5"}));
