@@ -25,7 +25,7 @@ Expected<std::vector<Endpoint>, Failure> seeds_of(const Target& target) {
   std::vector<Endpoint> seeds;
   Failure failure{kExitUsage, "--connect needs HOST or HOST:PORT."};
   for (std::string host; words >> host;) {
-    const auto found = find_host(host);
+    const auto found = find_host(host, target.gossip_port);
     if (!found && found.error().exit == kExitUsage)
       return unexpected(found.error());
     if (!found)

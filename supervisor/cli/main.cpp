@@ -1,6 +1,5 @@
 // fluxpgctl: sends a request to fluxpgd and prints the answer. The daemon formats the text.
 #include <fluxpg/contract.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -17,9 +16,11 @@
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/exporter.hpp"
+#include "supervisor/cli/global_options.hpp"
 #include "supervisor/cli/init/init.hpp"
 #include "supervisor/cli/logs.hpp"
 #include "supervisor/cli/proxy/proxy.hpp"
+#include "supervisor/cli/reader_key.hpp"
 #include "supervisor/cli/round_trips.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/ui/ui.hpp"
@@ -69,15 +70,6 @@ From any machine, with CLUSTER_SECRET in the environment or typed when it is ask
 From any machine, without a secret:
   fluxpgctl --app orders-db proxy --ca ca.crt       127.0.0.1:15432 leads to the primary, also after a failover
 )";
-
-void look_at_terminal(StatusRequest& request) {
-  if (::isatty(STDOUT_FILENO) == 0)
-    return;
-  winsize size{};
-  if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
-    request.width = size.ws_col;
-  request.color = std::getenv("NO_COLOR") == nullptr;
-}
 
 struct Options {
   std::string socket = FLUXPG_STATUS_SOCKET;
@@ -288,11 +280,27 @@ void define_options(CLI::App& app, Options& o) {
   app.add_option(
       "--app", o.app,
       "the Flux app whose nodes are asked, from any machine; with --connect: the app of that node");
-  app.add_option("--gossip-port", o.gossip_port,
-                 "with --app: the hosts' gossip port, if the app's specification is encrypted")
+  app.add_option(
+         "--gossip-port", o.gossip_port,
+         "the hosts' gossip port, for --connect, or if the app's specification is encrypted")
       ->check(CLI::Range(1, 65535));
   app.add_flag("--yes", o.yes, "from another machine: change things without asking first");
   app.add_flag("--json", o.request.json, "machine-readable output");
+}
+
+Invocation invocation_of(const CLI::App& app) {
+  const CLI::App* verb = app.get_subcommands().front();
+  Invocation found{verb->get_name(), {}};
+  while (!verb->get_subcommands().empty()) {
+    verb = verb->get_subcommands().front();
+    found.verb += " " + verb->get_name();
+  }
+  found.passed_on = verb->remaining();
+  for (const CLI::Option* option : app.get_options()) {
+    if (option->count() != 0)
+      found.options[option->get_name()] = option->results().front();
+  }
+  return found;
 }
 
 void complete(StatusRequest& request, const std::string& verb, const Options& o) {
@@ -322,10 +330,13 @@ int run_in_image(std::string program, std::vector<std::string> arguments) {
                                ". Run this command in a container of the cluster."});
 }
 
+int run_psql(const std::vector<std::string>& words) {
+  if (const std::string refusal = refusal_of({"psql", {}, words}); !refusal.empty())
+    return fail({kExitUsage, refusal});
+  return run_in_image("/usr/local/bin/psql-at-primary", words);
+}
+
 int run_upgrade_tool(const CLI::App& verb, const Options& o) {
-  if (o.is_remote())
-    return fail({kExitUsage,
-                 "Run `fluxpgctl upgrade " + verb.get_name() + "` in a container of the cluster."});
   std::vector<std::string> arguments = verb.remaining();
   arguments.insert(arguments.begin(), verb.get_name());
   if (o.request.json)
@@ -336,9 +347,6 @@ int run_upgrade_tool(const CLI::App& verb, const Options& o) {
 // These need the files or the passwords of a node.
 int run_on_node(const CLI::App& verb, Options& o) {
   const std::string& name = verb.get_name();
-  if (o.is_remote())
-    return fail({kExitUsage, "Run `fluxpgctl " + name +
-                                 "` in a container of the cluster, without --app or --connect."});
   if (name == "psql")
     return fail({kExitUsage, "`psql` must be the first word, because all others are psql's own."});
   if (name == "top")
@@ -379,10 +387,6 @@ int run(const Ask& ask, StatusRequest request) {
 
 int run_remote(const Options& o) {
   const StatusRequest& request = o.request;
-  if (request.verb == "round-trips")
-    return fail({kExitUsage,
-                 "The list of statements never leaves its node, so run `fluxpgctl round-trips` in "
-                 "that node's container."});
   const bool changes = !only_reads(request);
   const bool is_for_cluster =
       request.verb == "evictions" || request.verb == "alert" || request.verb == "upgrade";
@@ -406,20 +410,6 @@ int run_remote(const Options& o) {
   }
   return run([&](const StatusRequest& asked, std::string& why) { return remote->ask(asked, why); },
              request);
-}
-
-int print_reader_key(const Options& o) {
-  const auto keys = find_keys(o.app_name());
-  if (!keys)
-    return fail(keys.error());
-  if (keys->front().reader_secret.empty())
-    return fail(
-        {kExitUsage, "The reader key comes from CLUSTER_SECRET, not from CLUSTER_READER_KEY."});
-  std::string text;
-  for (const net::CurveKeys& each : *keys)
-    text += (text.empty() ? "" : ",") + net::reader_key(each);
-  print(stdout, text);
-  return 0;
 }
 
 // Asks the daemon on this machine first. Its answer has the addresses of the others.
@@ -446,7 +436,7 @@ int main(int argc, char** argv) {
   clean_environment();
   // The parser would take psql's -h for its own.
   if (argc > 1 && std::string_view(argv[1]) == "psql")
-    return run_in_image("/usr/local/bin/psql-at-primary", {argv + 2, argv + argc});
+    return run_psql({argv + 2, argv + argc});
   CLI::App app{
       "fluxpgctl asks fluxpgd about the PostgreSQL cluster: the one of this container, or any "
       "other with --app or --connect."};
@@ -462,6 +452,8 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : kExitUsage;
   }
+  if (const std::string refusal = refusal_of(invocation_of(app)); !refusal.empty())
+    return fail({kExitUsage, refusal});
   if (app.got_subcommand("backup"))
     return run_in_image("/usr/local/bin/backup", app.get_subcommands().front()->remaining());
   if (app.got_subcommand("import"))
@@ -477,13 +469,15 @@ int main(int argc, char** argv) {
     return fail(fluxpg::proxy::serve(options.target(), options.local_port));
   if (app.got_subcommand("init"))
     return fluxpg::init::run(options.new_cluster);
+  if (app.got_subcommand("reader-key"))
+    return print_reader_key(options.app_name());
+  if (const auto failure = options.app.empty() ? std::nullopt : other_app_of_key(options.target()))
+    return fail(*failure);
   if (app.got_subcommand("ui"))
     return fail(ui::serve_page(options.target(), options.ui_listen));
   complete(options.request, app.get_subcommands().front()->get_name(), options);
   if (app.get_subcommand("round-trips")->count("--from-now") != 0)
     options.request.args = {options.argument};
-  if (options.request.verb == "reader-key")
-    return print_reader_key(options);
   if (options.metrics_at)
     return fail(export_metrics(options.target(), *options.metrics_at));
   if (options.request.verb == "events")

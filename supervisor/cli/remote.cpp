@@ -26,6 +26,11 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
+std::string app_in_variables() {
+  const std::string app = variable("APP_NAME");
+  return app.empty() ? variable("FLUX_APP_NAME") : app;
+}
+
 std::vector<std::string> split(const std::string& text) {
   std::vector<std::string> parts;
   std::istringstream stream(text);
@@ -131,18 +136,17 @@ std::string flux_api_url() {
 }
 
 std::string app_from_environment() {
-  for (const char* name : {"APP_NAME", "FLUX_APP_NAME"}) {
-    if (std::string app = variable(name); !app.empty())
-      return app;
-  }
-  return "myapp-postgres";
+  const std::string app = app_in_variables();
+  return app.empty() ? "myapp-postgres" : app;
 }
 
-Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host) {
+Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host,
+                                                   std::uint16_t gossip_port) {
   const std::size_t colon = host.rfind(':');
   const std::string name = host.substr(0, colon);
+  const std::uint16_t usual_port = gossip_port == 0 ? gossip::Ports{}.gossip : gossip_port;
   const auto port = colon == std::string::npos
-                        ? gossip::Ports{}.gossip
+                        ? usual_port
                         : number_from_decimal(host.substr(colon + 1)).value_or(0);
   if (port < 1 || port > 65535)
     return unexpected(
@@ -157,13 +161,18 @@ Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
                                                       const std::string& app,
                                                       std::uint16_t gossip_port) {
   if (!host.empty()) {
-    auto found = find_host(host);
+    auto found = find_host(host, gossip_port);
     if (found)
       found->resize(1);
     return found;
   }
-  if (const std::string nodes = variable("NODES"); !nodes.empty())
+  if (const std::string nodes = variable("NODES"); !nodes.empty()) {
+    const std::string own = app_in_variables();
+    if (!own.empty() && own != app)
+      return unexpected(Failure{kExitUsage, "NODES lists the nodes of " + own +
+                                                ", so name a node of " + app + " with --connect."});
     return daemons_in_nodes(nodes, gossip_port);
+  }
   auto nodes = find_nodes(app, flux_api_url(), gossip_port);
   if (!nodes)
     return unexpected(Failure{kExitUnreachable, nodes.error()});

@@ -31,8 +31,10 @@ std::string app_from_environment();
 // all are missing, the person types the secret at the terminal. Takes a tenth of a second for each
 // secret.
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app);
-// Returns all addresses of `host`, which is HOST[:PORT].
-Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host);
+// Returns all addresses of `host`, which is HOST[:PORT]. Without PORT, it has `gossip_port`, or if
+// that is 0 the usual one.
+Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host,
+                                                   std::uint16_t gossip_port = 0);
 // Returns the endpoint for `host`, which is HOST[:PORT]. If `host` is empty, returns the nodes that
 // the Flux API lists for the app.
 Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,

@@ -1,10 +1,13 @@
 #include "supervisor/cli/verbs.hpp"
 
+#include <sys/ioctl.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdlib>
 #include <thread>
 
 #include "supervisor/cli/events.hpp"
@@ -29,6 +32,15 @@ void tell(const std::string& event) {
 }
 
 }  // namespace
+
+void look_at_terminal(StatusRequest& request) {
+  if (::isatty(STDOUT_FILENO) == 0)
+    return;
+  winsize size{};
+  if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+    request.width = size.ws_col;
+  request.color = std::getenv("NO_COLOR") == nullptr;
+}
 
 int once(const Ask& ask, const StatusRequest& request) {
   std::string why;

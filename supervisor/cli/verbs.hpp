@@ -13,6 +13,8 @@ namespace fluxpg::cli {
 using Ask = std::function<std::optional<daemon::StatusReply>(const daemon::StatusRequest&,
                                                              std::string& why)>;
 
+// Sets the request's width and colors, if standard output is a terminal.
+void look_at_terminal(daemon::StatusRequest& request);
 int once(const Ask& ask, const daemon::StatusRequest& request);
 // Waits until a leave, a switchover or a restart has ended. Prints a line each time it waits for
 // something else.

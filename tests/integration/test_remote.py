@@ -59,6 +59,8 @@ def remote_answers_and_errors():
         reader = {"secret": ctl("reader-key")[1].strip(), "variable": "CLUSTER_READER_KEY"}
         wait_until("the reader key shows the members", lambda: (shown := ctl("--connect", second.address, "members", **reader)[1])
                    and shown == second.ctl("members").stdout, 20)
+        exit_code, said, why, _ = ctl("--app", "another", "--connect", second.address, "members", **reader)
+        check(exit_code == 64 and not said and APP in why, f"the reader key under another app's name: exit {exit_code}: {why}")
         exit_code, _, why, _ = ctl("--connect", second.address, "--yes", "evictions", "pause", **reader)
         check(exit_code == 64 and "can only read" in why, f"a change with the reader key: exit {exit_code}: {why}")
         check(second.json("status")["evictions"] == "enforce", "evictions were paused without --yes, or with the reader key")

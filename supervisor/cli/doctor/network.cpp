@@ -69,7 +69,7 @@ std::string find_own_address(const daemon::Settings& settings, const Tell& tell)
 Addresses addresses_in_nodes(const daemon::Settings& settings, const Tell& tell) {
   std::map<std::string, std::future<Expected<std::vector<Endpoint>, cli::Failure>>> lookups;
   for (const std::string& entry : daemon::spelling::words(settings.nodes, ","))
-    lookups[entry] = std::async(cli::find_host, entry);
+    lookups[entry] = std::async([entry] { return cli::find_host(entry); });
   Addresses found;
   for (auto& [entry, lookup] : lookups) {
     const auto endpoints = lookup.get();

@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <chrono>
@@ -10,6 +11,7 @@
 #include <functional>
 #include <thread>
 
+#include "supervisor/cli/global_options.hpp"
 #include "supervisor/daemon/status/status_socket.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
@@ -25,9 +27,9 @@ struct Ran {
   std::string output;  // both streams
 };
 
-Ran run(const std::string& arguments) {
+Ran run(const std::string& arguments, const std::string& variables = "") {
   Ran ran;
-  std::FILE* pipe = ::popen(("'" + built_program("fluxpgctl") + "' " + arguments + " 2>&1").c_str(), "r");
+  std::FILE* pipe = ::popen((variables + " '" + built_program("fluxpgctl") + "' " + arguments + " 2>&1").c_str(), "r");
   if (pipe == nullptr) return ran;
   std::array<char, 4096> buffer;
   for (std::size_t n = 0; (n = std::fread(buffer.data(), 1, buffer.size(), pipe)) > 0;) ran.output.append(buffer.data(), n);
@@ -80,6 +82,54 @@ TEST_F(Ctl, RoundTripsAreNotListedFromAfar) {
   const Ran ran = run("--app shop round-trips");
   EXPECT_EQ(ran.exit, 64);
   EXPECT_NE(ran.output.find("in that node's container"), std::string::npos);
+}
+
+TEST_F(Ctl, VerbOfOneNodeRefusesAnotherTargetWhereverItStands) {
+  for (const std::string verb :
+       {"backup now", "backup extract --at latest", "import cancel", "upgrade check", "upgrade extract", "psql -c x", "top", "logs"}) {
+    for (const std::string option : {"--app other", "--app=other", "--connect 127.0.0.1:1", "--gossip-port 1", "--socket x"}) {
+      const std::string within = std::string(verb + " ").insert((verb + " ").find(' '), " " + option);
+      for (const std::string& line : {option + " " + verb, verb + " " + option, within}) {
+        const Ran ran = run(line);
+        EXPECT_EQ(ran.exit, 64) << line;
+        EXPECT_NE(ran.output.find("does not take " + option.substr(0, option.find_first_of(" ="))), std::string::npos) << line;
+        EXPECT_EQ(std::ranges::count(ran.output, '\n'), 1) << ran.output;
+      }
+    }
+  }
+}
+
+TEST_F(Ctl, OptionWithoutEffectIsRefused) {
+  const std::map<std::string, std::string> refusals{
+      {"--json backup list", "`fluxpgctl backup` does not take --json.\n"},
+      {"backup list --all", "`fluxpgctl backup` does not take --all.\n"},
+      {"--json evictions pause", "`fluxpgctl evictions` does not take --json.\n"},
+      {"--connect 127.0.0.1:1 reader-key", "`fluxpgctl reader-key` does not take --connect.\n"},
+      {"--connect 127.0.0.1:1 init --flux", "`fluxpgctl init` does not take --connect.\n"},
+      {"--app '' restart", "--app needs a value that is not empty.\n"},
+      {"switchover --connect ''", "--connect needs a value that is not empty.\n"},
+      {"--gossip-port 1 restart", "--gossip-port needs --app or --connect.\n"},
+      {"--socket x --connect 127.0.0.1:1 status", "--socket names a daemon on this machine, so it does not go with --app or --connect.\n"},
+      {"--app other restart", "NODES lists the nodes of shop, so name a node of other with --connect.\n"}};
+  for (const auto& [line, sentence] : refusals) {
+    const Ran ran = run(line, "APP_NAME=shop NODES=198.18.0.11 STATUS_SOCKET=" + path_);
+    EXPECT_EQ(ran.exit, 64) << line;
+    EXPECT_EQ(ran.output, sentence);
+  }
+  EXPECT_EQ(asked_, StatusRequest{});
+}
+
+TEST(CtlAlone, VerbThatDeclaresNothingHonoursNoOption) {
+  EXPECT_EQ(cli::refusal_of({"new", {}}), "");
+  EXPECT_NE(cli::refusal_of({"new", {{"--app", "shop"}}}), "");
+  EXPECT_NE(cli::refusal_of({"status", {{"--new", "x"}}}), "");
+  EXPECT_EQ(cli::refusal_of({"upgrade check", {}, {"--to", "18", "--json"}}), "");
+}
+
+TEST(CtlAlone, GossipPortCompletesTheHostOfConnect) {
+  const Ran ran = run("--connect 127.0.0.1 --gossip-port 1 status", "CLUSTER_SECRET=secret-of-the-test");
+  EXPECT_EQ(ran.exit, 3);
+  EXPECT_NE(ran.output.find("127.0.0.1:1"), std::string::npos) << ran.output;
 }
 
 TEST_F(Ctl, AcceptsOptionsBeforeAndAfterCommand) {
