@@ -141,12 +141,14 @@ def test_manual_moves_from_the_image_of_flux(make_cluster, tmp_path, database, u
         use(cluster, json.loads((tmp_path / "pg.json").read_text()))
         cluster.start()
         primary = cluster.wait_healthy()
+        report, acknowledge = step("4. Read the report")
+        for node in cluster.nodes:
+            printed = reader.in_node(node, report)
+            assert f"as the database {database}." in printed
+            assert re.search(r"\bshop\b", printed)
+        reader.in_node(primary, *step("5. End the old app"))
     old_login = {"port": 5433, "dbname": database, "user": user, "password": PASSWORDS[user]}
-    report, acknowledge = step("4. Read the report")
     for node in cluster.nodes:
-        printed = reader.in_node(node, report)
-        assert f"as the database {database}." in printed
-        assert re.search(r"\bshop\b", printed)
         wait_until(f"the old login works at {node}", lambda: node.sql("SELECT true", **old_login))
         node.sql("INSERT INTO workflows VALUES (0)", **old_login)
     assert primary.sql("SELECT count(*) FROM workflows", dbname=database) == 101 + nodes

@@ -34,7 +34,7 @@ def test_warning_stays_until_it_is_acknowledged(make_cluster):
     wait_until("the warning has ended", lambda: not any(WARNING in status_text(node) for node in cluster.nodes))
     assert cluster.switch_over() is first
     assert WARNING not in wait_for_status(first, "[import-report]")
-    assert "nothing to acknowledge" in import_says(first, "acknowledge") and "left out: other." in import_says(first, "report")
+    assert "nothing to acknowledge" in import_says(first, "acknowledge") and "left out: other." in first.ctl("import", "report").stdout
 
 
 def check(cluster, url, *variables):
@@ -70,4 +70,4 @@ def test_wrong_database_md5_passwords_and_patroni_are_named(make_cluster):
     with pytest.raises(psycopg2.OperationalError):
         node.connect(dbname="appdb", user="aged", password="x")
     assert "Other databases are left out: postgres, vacant." in wait_for_status(node, WARNING)
-    assert import_says(node, "report").count("cannot log in") == 1
+    assert node.ctl("import", "report").stdout.count("cannot log in") == 1

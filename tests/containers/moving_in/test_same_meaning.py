@@ -75,7 +75,7 @@ def test_each_role_gets_the_same_answers(make_cluster):
     for zone in ("US/Eastern", "Asia/Calcutta", "Europe/Kiev"):
         node.sql(f"SET timezone = '{zone}'")
     wait_for_status(node, "Read `fluxpgctl import report`")
-    report = node.exec("fluxpgctl", "import", "report").stdout
+    report = node.ctl("import", "report").stdout
     print(report)
     assert all(words in report for words in ("aged cannot log in", "source_rewind", "public.plain(text)", "timezone is now"))
     assert "[import-report]" in wait_for_status(node, "HEALTHY")  # the node's first checks end after the first login
@@ -98,7 +98,7 @@ def test_source_without_a_superuser_gives_none(make_cluster):
         wait_until("the application logs in", lambda: node.sql("SELECT true", **AS_APP))
     assert node.rows("SELECT 'a' < 'B', is_super(), pg_has_role('postgres', 'MEMBER'), n FROM t", **AS_APP) == [(True, False, False, 1)]
     assert node.sql("SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = 'appdb'") == "app"
-    report = node.exec("fluxpgctl", "import", "report").stdout
+    report = node.ctl("import", "report").stdout
     print(report)
     assert "provider cannot log in" in report and "keeper cannot" not in report and "source_postgres" in report
     assert node.sql("SELECT n FROM t", dbname="appdb", user="keeper", password="keeper") == 1

@@ -2,7 +2,7 @@
 
 As `fluxpgctl import ...`, for people:
   import check [--follow] [URL]    rehearses an import of URL or IMPORT_FROM; changes nothing there, and needs no cluster
-  import report                    what the import has checked, changed and left out
+  import report                    what the import has checked, changed and left out; fails if the source has changed since
   import acknowledge               ends the warning about what the import could not carry over
   import finish                    with IMPORT_FOLLOW=on: proves that this database equals the source, and opens it
     --wait                         compare while the application still runs, then wait for Enter
@@ -27,7 +27,7 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
-from . import check, finish, following, incomplete, leftovers, opening, publisher, record, setback
+from . import check, finish, following, incomplete, later_writes, leftovers, opening, publisher, record, setback
 from .arguments import address
 from .errors import first_error, some
 from .node import Node, open_source
@@ -39,12 +39,31 @@ ENDS = {"finish": "finished", "cancel": "cancelled", "open": "opened"}
 COPY_ENDS_WITHIN = 20  # seconds after it was cancelled
 
 
+def _require_unchanged_source(node: Node, imported: Record) -> None:
+    """People delete the source after this answer, so it must hold now."""
+    unknown = "It is not known whether the source has changed since the copy, because"
+    if not imported.baseline:
+        raise Failed(f"{unknown} an older release has made that copy")
+    if not node.variables.get("import_from"):
+        raise Failed(f"{unknown} IMPORT_FROM is not set")
+    try:
+        source = address(node.variables["import_from"])
+        # Another server may have the same snapshot by chance.
+        change = later_writes.look(source, imported.baseline | ({} if source.place == imported.place else {"snapshot": None}))
+    except Failed as error:
+        raise Failed(f"{unknown} {error}") from None
+    if change:
+        raise Failed(change)
+    print("Equal to the source now: its tables, sequences, large objects and rights have not changed since the copy.")
+
+
 def report(node: Node, imported: Record) -> None:
     with node.session("postgres") as session:
         now, missing, unread = record.progress(session), incomplete.listed(session, imported), incomplete.unread(session, imported)
     state = f" The source is {'followed' if now.state == 'following' else f'no longer followed: the import was {now.state}'}."
     print(f"{imported.place} was imported as the database {imported.database}." + state * bool(imported.slot))
-    print("\n".join(filter(None, (imported.checked, now.checked))))
+    for checked in filter(None, (imported.checked, now.checked)):
+        print(checked.replace("Equal to the source at", "Compared with the source at", 1))  # it may have changed since
     if lost := [note for note in missing if note != now.checked]:
         print("Not carried over, or not proved to be here:", *(f"\n  - {note}" for note in lost), sep="")
     if notes := [note for note in imported.notes + now.notes if note not in missing]:
@@ -52,6 +71,9 @@ def report(node: Node, imported: Record) -> None:
     print("No import copies pg_hba.conf, or the server's settings that do not change the results of queries.")
     if unread:
         print("When you have dealt with what is missing, run `fluxpgctl import acknowledge` on the primary.")
+    if not imported.slot:
+        sys.stdout.flush()  # the look may take as long as reading all rows
+        _require_unchanged_source(node, imported)
 
 
 def acknowledge(node: Node, imported: Record) -> None:

@@ -1,8 +1,10 @@
 """Compares the new database with its source, right after the copy."""
+from typing import Any
+
 from ..common import checks
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, rows, sequences, tables
+from . import catalog, later_writes, rows, sequences, tables
 from .errors import some
 from .incomplete import Missing
 from .tables import Pair
@@ -25,7 +27,7 @@ def require_equal_rights(source: Session, target: Session, notes: list[str]) -> 
     return len(ours)
 
 
-def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> str:
+def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> rows.ComparedRows:
     compared = rows.ComparedRows()
     differing = compared.compare(pair, found := tables.described(pair.origin))
     rewritten = set(pair.origin.column(REWRITTEN))
@@ -40,19 +42,17 @@ def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> str:
     compared.keep_only([table for table in found if table not in unknown])
     notes += compared.notes() + [Missing("Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
                                          f"{some([table.name for table in unknown])}.")] * bool(unknown)
-    return compared.sentence()
+    return compared
 
 
-def compare(origin: Session, target: Session, follows: bool, notes: list[str]) -> str:
-    """Returns the sentence for the report."""
+def compare(origin: Session, target: Session, follows: bool, notes: list[str]) -> tuple[str, dict[str, Any]]:
+    """Returns the sentence for the report, and the baseline of a source that is not followed."""
     pair, names = Pair(origin, target), origin.column(catalog.SEQUENCES)
     proved, rights = _prove_rows(pair, follows, notes), require_equal_rights(origin, target, notes)
     if origin.value(catalog.SORTING) != target.value(catalog.SORTING):
         notes.append("Text sorts in another order than in the source.")
     theirs, ours = pair.both(sequences.questions([] if follows else names))
-    if moved := [name for name in theirs if theirs[name] != ours[name]]:
-        notes.append(Missing("The source was written to during the copy, and those writes are missing here. Sequences have moved: "
-                             f"{some(moved)}."))
-    return (f"Equal to the source at the copy: {proved}, " + f"{len(names) - len(moved)} sequences, " * (not follows)
-            + f"and {rights} owners, grants and policies. Copied, but not compared: {'sequences, ' * follows}large objects, definitions "
-            "and the tables of extensions." + " What the source has written since the copy began is not here." * (not follows))
+    equal_sequences = f"{len(theirs.items() & ours.items())} sequences, " * (not follows)
+    sentence = (f"Compared with the source at the copy: {proved.sentence()}, {equal_sequences}and {rights} owners, grants and policies. "
+                f"Copied, but not compared: {'sequences, ' * follows}large objects, definitions and the tables of extensions.")
+    return sentence, {} if follows else later_writes.baseline(pair, proved, ours)._asdict()

@@ -4,14 +4,15 @@ import shutil
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import psycopg2
 
 from ..common.errors import Failed
 from ..common.loading import analyze
 from ..common.session import Session, identifier, literal
-from . import arrival, catalog, comparison, incomplete, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
+from . import (arrival, catalog, comparison, incomplete, later_writes, leftovers, lookups, pinning, publisher, record, samples, schema,
+               source, views)
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
@@ -97,12 +98,19 @@ def run(server: Server, request: Request, tell: Tell) -> record.Record:
             if request.follows:
                 imported = _copy_with_slot(server, origin, found, request, tell)
             else:
-                origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
-                imported = _copy(server, origin, found, request, tell)
+                imported = _copy_once(server, origin, found, request, tell)
             notes = [*imported.notes, *elsewhere]
             return imported._replace(notes=notes, missing=incomplete.among(notes))
         except (Failed, psycopg2.Error) as error:
             raise Setback(first_error(str(error), 700)) from None
+
+
+def _copy_once(server: Server, origin: Session, found: source.Source, request: Request, tell: Tell) -> record.Record:
+    origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
+    imported = _copy(server, origin, found, request, tell)
+    origin.connection.close()  # its snapshot holds back the source's VACUUM
+    tell("all is copied, and the source is checked for later writes")
+    return imported._replace(notes=[*later_writes.notes(request.address, imported.baseline), *imported.notes])
 
 
 def _copy_with_slot(server: Server, origin: Session, found: source.Source, request: Request, tell: Tell) -> record.Record:
@@ -146,6 +154,7 @@ def _copy(server: Server, origin: Session, found: source.Source, request: Reques
         notes.append(Missing(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}."))
     roles, settings = Roles(origin, found.owner, request.user, notes, request.address.password), Settings(origin, notes)
     database, checked = _create_database(server, roles, found, request), ""
+    baseline: dict[str, Any] = {}
     pins = pinning.needed(origin, settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]
     with server.session(database, roles.bootstrap) as target:
@@ -165,7 +174,7 @@ def _copy(server: Server, origin: Session, found: source.Source, request: Reques
             comparison.require_equal_rights(origin, target, notes)
         else:
             tell("all is copied, and is compared with the source")
-            checked = comparison.compare(origin, target, request.follows, notes)
+            checked, baseline = comparison.compare(origin, target, request.follows, notes)
         roles.rename(target)
         settings.apply(target, roles.names, list(request.settings), list(request.initdb))
         if database == "postgres":  # Patroni depends on it
@@ -175,7 +184,7 @@ def _copy(server: Server, origin: Session, found: source.Source, request: Reques
     tell("all is copied, statistics are collected")
     with server.session(database) as target:
         notes += map(Missing, _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal))
-    return record.Record(request.address.place, database, checked, notes, roles.names.renamed)
+    return record.Record(request.address.place, database, checked, notes, roles.names.renamed, baseline=baseline)
 
 
 def _compute(target: Session, filled: set[str], is_rehearsal: bool) -> list[str]:

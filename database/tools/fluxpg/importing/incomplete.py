@@ -10,6 +10,7 @@ from .record import Record
 
 ROLE = "fluxpg_import_incomplete"
 LONGEST_EXAMPLE = 200
+OUTDATED = "The source has changed since the copy began"  # begins the one note that is an error. Records keep these words
 
 
 class Missing(str):
@@ -45,10 +46,16 @@ def acknowledge(session: Session, imported: Record) -> list[str]:
     return found
 
 
-def conditions(session: Session, imported: Record) -> list[Condition]:
-    if not (notes := unread(session, imported)):
-        return []
+def _warning(notes: list[str]) -> Condition:
     example = notes[0] if len(notes[0]) <= LONGEST_EXAMPLE else notes[0][:LONGEST_EXAMPLE] + "..."
     more = f" That is the first of {len(notes)} notes." * (len(notes) > 1)
-    return [Condition("import-incomplete", "", f"the import has not carried everything over. {example}{more} Read `fluxpgctl import "
-                      "report`, then run `fluxpgctl import acknowledge` on the primary", "warning")]
+    return Condition("import-incomplete", "", f"the import has not carried everything over. {example}{more} Read `fluxpgctl import "
+                     "report`, then run `fluxpgctl import acknowledge` on the primary", "warning")
+
+
+def conditions(session: Session, imported: Record) -> list[Condition]:
+    notes = unread(session, imported)
+    errors = [Condition("import-outdated", "", f"the import has missed writes. {note} Then run `fluxpgctl import acknowledge` on the "
+                        "primary") for note in notes if note.startswith(OUTDATED)]
+    others = [note for note in notes if not note.startswith(OUTDATED)]
+    return [*errors, _warning(others)] if others else errors

@@ -30,10 +30,10 @@ class Checksum(NamedTuple):
     generated: str
 
 
-def _question(pair: Pair, table: Table) -> Question:
+def question(table: Table, hashes_alike: bool) -> Question:
     def total(columns: list[str]) -> str:
         row = f'ROW({listed(columns)})::text COLLATE pg_catalog."C"'
-        number = (f"pg_catalog.hashtextextended({row}, 0)" if pair.hashes_alike else
+        number = (f"pg_catalog.hashtextextended({row}, 0)" if hashes_alike else
                   f"('x' || pg_catalog.md5(pg_catalog.convert_to({row}, 'UTF8')))::bit(64)::bigint")
         return f"coalesce(pg_catalog.sum({number}), 0)" if columns else "0"
 
@@ -41,10 +41,14 @@ def _question(pair: Pair, table: Table) -> Question:
                     f"SELECT ARRAY[pg_catalog.count(*), {total(table.columns)}, {total(table.generated)}] FROM ONLY {table.name}")
 
 
+def checksum_of(answer: str) -> Checksum:
+    return Checksum(*answer[1:-1].split(","))
+
+
 def checksums(pair: Pair, tables: Sequence[Table]) -> list[tuple[Table, Checksum, Checksum]]:
     """The source's, and ours: the number of rows, and the sum of a 64-bit hash of each row's text."""
-    theirs, ours = pair.both([_question(pair, table) for table in tables])
-    return [(table, Checksum(*theirs[table.name][1:-1].split(",")), Checksum(*ours[table.name][1:-1].split(","))) for table in tables]
+    theirs, ours = pair.both([question(table, pair.hashes_alike) for table in tables])
+    return [(table, checksum_of(theirs[table.name]), checksum_of(ours[table.name])) for table in tables]
 
 
 def pipe(pair: Pair, table: Table, condition: str = "true") -> None:
@@ -115,6 +119,7 @@ class ComparedRows:
 
     def __init__(self) -> None:
         self.rows: dict[str, int] = {}
+        self.of_source: dict[str, Checksum] = {}
         self.copied: set[str] = set()
         self.unlike: set[str] = set()
 
@@ -122,6 +127,7 @@ class ComparedRows:
         """Returns those that must be copied again."""
         found = checksums(pair, tables)
         self.rows |= {table.name: int(theirs.rows) for table, theirs, _ in found}
+        self.of_source |= {table.name: theirs for table, theirs, _ in found}
         self.unlike = self.unlike - {table.name for table in tables} | {table.name for table, theirs, ours in found if theirs != ours}
         return [table for table, theirs, ours in found if theirs[:2] != ours[:2]]
 
