@@ -125,9 +125,73 @@
   what: keeps dumps while the disk fills
   test: supervisor_test NightlyDumps.OlderOnesGoBeforeAnythingElseGivesWay
   changes:
+    - file: supervisor/core/postgres/health/dump_shelf.cpp
+      text: held <= spare
+      becomes: true
+
+- name: dumps-make-disk-low
+  what: lets dumps fill a large disk until it warns
+  test: supervisor_test RoomForDumps.LeavesTheDiskRoomyAndWalWithinItsBudget
+  changes:
     - file: supervisor/core/postgres/health/room.cpp
-      text: std::min(space.size / 10, spare_for_dumps(space, held))
-      becomes: space.size / 10
+      text: const std::uint64_t low_mark = `whole_reserve(space.size) + space.size / 10`;
+      becomes: 0
+
+- name: dumps-displace-wal
+  what: lets a new dump take the room of WAL, which is then discarded
+  test: supervisor_test RoomForDumps.LeavesTheDiskRoomyAndWalWithinItsBudget
+  changes:
+    - file: supervisor/core/postgres/health/room.cpp
+      text: kept_unused(space) + wal
+      becomes: 0
+
+- name: trusts-failing-backups
+  what: turns dumps off beside a repository that cannot be read or written
+  test: supervisor_test Backups.ReplaceDumpsOnlyIfSoundAndRecent
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: return `backups.are_sound` && is_recent;
+      becomes: true
+
+- name: trusts-old-backups
+  what: leaves dumps off although the newest backup is long overdue
+  test: supervisor_test NightlyDumps.GoOnUntilTheRepositoryHasABackupAndReturnWithoutOne
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: const bool is_recent = `!is_overdue` &&
+      becomes: true
+
+- name: dumps-expire-unreplaced
+  what: deletes a dump although the newest backup is older
+  test: supervisor_test NightlyDumps.StayUntilALaterBackupReplacesThem
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: time <= facts.backups.newest
+      becomes: true
+
+- name: replaces-only-dump
+  what: deletes the cluster's only dump before the next one is whole
+  test: supervisor_test NightlyDumps.OnlyCopyInTheClusterMakesNoWay
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: std::ranges::any_of(facts.others, has_way_back)
+      becomes: true
+
+- name: all-replace-dump
+  what: lets two nodes each delete their dump because the other one has it
+  test: supervisor_test NightlyDumps.OnlyCopyInTheClusterMakesNoWay
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: "!other.second.makes"
+      becomes: true
+
+- name: old-dumps-take-all
+  what: lets older dumps take the room that getting rows back needs
+  test: supervisor_test NightlyDumps.OlderOnesLeaveHalfOfTheRoom
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: plan.spare / 2
+      becomes: plan.spare
 
 - name: deletes-last-dump
   what: deletes the newest dump before the next one is whole
@@ -136,14 +200,6 @@
     - file: supervisor/core/postgres/health/dump_shelf.cpp
       before: DumpGrade best = DumpGrade::kDamaged;
       add: return last;
-
-- name: deletes-dumps-blindly
-  what: deletes dumps if the disk cannot be measured
-  test: supervisor_test NightlyDumps.StayOnADiskThatCannotBeMeasured
-  changes:
-    - file: supervisor/core/postgres/health/dump_shelf.cpp
-      text: space.size == 0
-      becomes: false
 
 - name: trusts-dump-dates
   what: lets dumps with a date in the future hold back new ones

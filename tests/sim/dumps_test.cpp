@@ -18,11 +18,15 @@ constexpr Duration kTimeOfCalendar = days(20'000);
 constexpr std::uint64_t kVolume = 20'000 * kMb;
 constexpr std::uint64_t kUsualData = 5000 * kMb;
 constexpr std::uint64_t kUsualDump = 100 * kMb;
+constexpr Duration kBackupsEvery = days(1);
 constexpr std::ptrdiff_t kPromisedCopies = 5;
 
 // Each lasts for a while on one node.
 enum class Ailment : std::uint8_t { kServerDown, kCutOff, kTasksFail, kDumpsLackRows, kDumpsAreLarge, kDiskFills, kClockIsWrong };
 constexpr std::uint64_t kAilments = static_cast<std::uint64_t>(Ailment::kClockIsWrong) + 1;
+
+// A wrong variable, or another cluster's backups, look like a refusal. A report that hangs stays as it is.
+enum class Repository : std::uint8_t { kRefuses, kWorks, kReportHangs };
 
 // The truth about a dump, which is the same for all its copies.
 struct Content {
@@ -43,6 +47,7 @@ struct Node {
   std::map<Ailment, TimePoint> ails_until = {};
   std::uint64_t data_when_filled = 0;
   Duration error_of_clock = {};
+  DumpTime told_of = 0;  // the newest whole dump of the other nodes at its last look
 };
 
 class DumpsRun {
@@ -58,10 +63,12 @@ class DumpsRun {
       run_for(random_.below(hours(12)));
     }
     for (Node& node : nodes_) node.ails_until.clear();
+    repository_ = Repository::kRefuses;
   }
 
   void run_for(Duration time) {
     for (const TimePoint end = now_ + time; now_ < end; now_ += kStep) {
+      step_backups();
       for (Node& node : nodes_) step(node);
     }
   }
@@ -98,6 +105,16 @@ class DumpsRun {
       EXPECT_EQ(node.plan.report.trouble, "");
       EXPECT_FALSE(node.task && !node.verifies) << "a node still makes or copies a dump";
     }
+  }
+
+  // Nobody dumps, and after a week no dump is left.
+  void expect_backups_to_take_over() {
+    repository_ = Repository::kWorks;
+    run_for(kStep * 5);
+    const std::size_t made = contents_.size();
+    run_for(days(8));
+    EXPECT_EQ(contents_.size(), made);
+    for (const Node& node : nodes_) EXPECT_TRUE(node.shelf.whole.empty() || has_wrong_clocks_);
   }
 
   std::uint64_t deletions() const { return deletions_; }
@@ -138,7 +155,7 @@ class DumpsRun {
   }
 
   void inject_fault(Node& node) {
-    switch (random_.below(8)) {
+    switch (random_.below(9)) {
       case 0:  // the host leaves for good, and Flux installs the app on another one
         node = new_node();
         break;
@@ -154,6 +171,9 @@ class DumpsRun {
           if (random_.below(3) == 0) node.rotten.insert(time);
         }
         break;
+      case 4:
+        repository_ = static_cast<Repository>(random_.below(3));
+        break;
       default:
         node.data_when_filled = kVolume - random_.below(5000) * kMb;
         node.error_of_clock = (random_.below(2) == 0 ? 1 : -1) * hours(1 << random_.below(14));
@@ -162,17 +182,39 @@ class DumpsRun {
     }
   }
 
+  void step_backups() {
+    if (repository_ == Repository::kRefuses) backups_.are_sound = false;
+    if (repository_ != Repository::kWorks) return;
+    backups_.are_sound = true;
+    if (backed_up_ && now_ - *backed_up_ < kBackupsEvery) return;
+    backed_up_ = now_;
+    backups_.newest = (kTimeOfCalendar + now_.time_since_epoch()) / seconds(1);
+  }
+
+  // The invariant: a node's dumps are off only while the repository has a recent backup.
+  void check_way_back(const Node& node) const {
+    const bool has_backup = repository_ != Repository::kRefuses && backed_up_ && now_ - *backed_up_ < 2 * kBackupsEvery;
+    EXPECT_TRUE(node.plan.is_on || has_backup || ails(node, Ailment::kClockIsWrong))
+        << "there are neither backups nor dumps, after " << now_.time_since_epoch() / hours(1) << " hours";
+  }
+
   // In the order of the daemon's services.
   void step(Node& node) {
     const Now now = clocks(node);
     if (node.task && now_ >= node.task_ends) node.keeper.ended(now, end_task(node, *std::exchange(node.task, std::nullopt)));
     remove(node, dumps_in_the_way(node.shelf, space_of(node), dump_time(now.wall)));
 
-    DumpFacts facts{.server = server_of(node), .is_on = true, .space = space_of(node), .shelf = node.shelf, .others = {}};
+    DumpFacts facts{.server = server_of(node), .backups = backups_, .space = space_of(node), .shelf = node.shelf, .others = {}};
+    node.told_of = 0;
     for (const Node& other : nodes_) {
-      if (hears(node, other)) facts.others[other.id] = other.plan.report;
+      if (!hears(node, other)) continue;
+      facts.others[other.id] = other.plan.report;
+      for (const auto& [time, size] : other.plan.report.dumps) {
+        if (contents_.at(time).flaw.empty()) node.told_of = std::max(node.told_of, time);
+      }
     }
     node.plan = node.keeper.look(now, facts);
+    check_way_back(node);
     remove(node, node.plan.expired);
     if (!node.plan.task) return;
     EXPECT_FALSE(node.task) << "a node begins a task while its last one still runs";
@@ -185,6 +227,7 @@ class DumpsRun {
   std::string end_task(Node& node, DumpTime task) {
     const DumpTime time = dump_time(clocks(node).wall);
     if (ails(node, Ailment::kTasksFail)) return "the disk reports an error";
+    if (!node.verifies && !node.plan.is_on) return "the dump was deleted meanwhile";
     if (node.verifies) {
       if (!node.shelf.whole.contains(task)) return "the dump was deleted meanwhile";
       node.shelf.notes[task] = {time, node.rotten.contains(task), contents_.at(task).flaw};
@@ -200,7 +243,7 @@ class DumpsRun {
     // Two nodes that end in the same step would give their dumps the same name.
     DumpTime name = time;
     while (contents_.contains(name)) --name;
-    const std::uint64_t size = ails(node, Ailment::kDumpsAreLarge) ? (1 + random_.below(2500)) * kMb : kUsualDump;
+    const std::uint64_t size = ails(node, Ailment::kDumpsAreLarge) ? (1 + random_.below(13'000)) * kMb : kUsualDump;
     contents_[name] = {size, now_, ails(node, Ailment::kDumpsLackRows) ? "a table may lack rows" : ""};
     const std::string error = store(node, name, false);
     return error.empty() ? contents_.at(name).flaw : error;
@@ -214,19 +257,34 @@ class DumpsRun {
     std::vector<DumpTime> candidates;
     for (const auto& [other, size] : node.shelf.of_grade(DumpGrade::kDamaged)) candidates.push_back(other);
     candidates.insert(candidates.end(), node.plan.expendable.begin(), node.plan.expendable.end());
-    std::vector<DumpTime> going;
-    for (const DumpTime other : candidates) {
-      const bool is_better = !content.flaw.empty() && node.shelf.grade(other) > DumpGrade::kFlawed;
-      if (after.bytes() <= node.plan.room || other == time || is_better || (is_copy && other > time)) continue;
-      after.whole.erase(other);
-      going.push_back(other);
-    }
-    if (after.bytes() > node.plan.room) return "the dump does not fit";
+    const auto make_way = [&](const std::vector<DumpTime>& others, std::uint64_t limit) {
+      std::vector<DumpTime> gone;
+      for (const DumpTime other : others) {
+        const bool is_better = !content.flaw.empty() && node.shelf.grade(other) > DumpGrade::kFlawed;
+        if (after.bytes() <= limit || other == time || is_better || (is_copy && other > time)) continue;
+        if (after.whole.erase(other) != 0) gone.push_back(other);
+      }
+      return gone;
+    };
+    const std::vector<DumpTime> going = make_way(candidates, node.plan.room);
+    const std::vector<DumpTime> replaced = make_way(node.plan.replaceable, node.plan.spare);
+    if (after.bytes() > node.plan.spare) return "the dump does not fit";
+    // These go before the new dump is written, which can still fail.
+    for (const DumpTime last : replaced) give_up_last(node, last);
+    if (!replaced.empty() && random_.below(4) == 0) return "the node has lost its connection";
     node.shelf.whole[time] = content.size;
     node.shelf.notes[time] = {dump_time(clocks(node).wall), false, content.flaw};
     node.rotten.erase(time);
     remove(node, going);
     return "";
+  }
+
+  // The invariant: another node has told of a dump that is as good. It may have lost that since.
+  void give_up_last(Node& node, DumpTime last) {
+    EXPECT_GE(node.told_of, last) << "a node has deleted the only copy of the last dump";
+    node.shelf.whole.erase(last);
+    node.shelf.notes.erase(last);
+    node.rotten.erase(last);
   }
 
   void remove(Node& node, const std::vector<DumpTime>& times) {
@@ -239,15 +297,16 @@ class DumpsRun {
     }
   }
 
-  // The invariant: a good dump goes only if the node keeps a later good one, or if enough other nodes do. "Good" is what the last
-  // verification has found, because no node can know of later damage.
+  // The invariant: a good dump goes only if the node keeps a later good one, if enough other nodes do, or for a later backup. "Good"
+  // is what the last verification has found, because no node can know of later damage.
   void check_deletion(const Node& node, DumpTime gone) const {
     const auto has_successor = [&](const Node& holder) {
       return std::ranges::any_of(holder.shelf.of_grade(DumpGrade::kGood), [&](const auto& dump) {
         return has_wrong_clocks_ || contents_.at(dump.first).taken >= contents_.at(gone).taken;
       });
     };
-    EXPECT_TRUE(has_successor(node) || std::ranges::count_if(nodes_, has_successor) >= kPromisedCopies)
+    const bool has_later_backup = !node.plan.is_on && (has_wrong_clocks_ || backed_up_ >= contents_.at(gone).taken);
+    EXPECT_TRUE(has_later_backup || has_successor(node) || std::ranges::count_if(nodes_, has_successor) >= kPromisedCopies)
         << "a node has deleted its last way back, after " << now_.time_since_epoch() / hours(1) << " hours";
   }
 
@@ -258,6 +317,9 @@ class DumpsRun {
   std::vector<Node> nodes_;
   std::size_t primary_ = 0;
   std::map<DumpTime, Content> contents_;
+  Repository repository_ = Repository::kRefuses;
+  std::optional<TimePoint> backed_up_;
+  BackupsSeen backups_{0, kBackupsEvery, false};
   std::uint64_t deletions_ = 0;
 };
 
@@ -274,6 +336,7 @@ TEST(Dumps, SurviveRandomFaults) {
     run.run_until_between_dumps();
     run.expect_rest();
     EXPECT_GT(run.deletions(), 0U);
+    run.expect_backups_to_take_over();
   }
 }
 

@@ -15,6 +15,7 @@ from test_extract_into import ODD, QUOTED, SHOP, dump
 from waiting import run, wait_until
 
 FOLDER = "pgsql_tmp.set-aside/pgsql_tmp.dumps"
+PERMIT = "/var/run/postgresql/reports/dumps-permit.json"
 MAKING = "/usr/lib/python3/dist-packages/fluxpg/backup/dumps/making.py"
 # Holds pg_dump after it has locked the tables: nobody takes the rest of its output while the gate exists.
 GATED = """#!/bin/bash
@@ -292,27 +293,61 @@ def test_damaged_copy_is_replaced_or_no_longer_promised(make_cluster):
     assert "on none; damaged on" in backup(primary, "list") and "is damaged on this node" in refusal(primary, "check")
 
 
-def test_they_take_a_tenth_and_the_last_goes_only_for_writes(make_cluster):
+def spare(node):
+    time.sleep(5)  # until fluxpgd has measured the disk again
+    return json.loads(node.exec("cat", PERMIT).stdout)["spare"]
+
+
+def leave_for_dumps(node, size):
+    run("fallocate", "-l", spare(node) - size, node.folder / "filler")
+    spare(node)
+
+
+def test_large_one_uses_the_free_room_and_is_renewed(make_cluster):
+    cluster, primary = started(make_cluster, 2, disk="2000M")
+    standby, = cluster.standbys()
+    primary.sql("CREATE EXTENSION pgcrypto; CREATE TABLE noise AS SELECT gen_random_bytes(1000) FROM generate_series(1, 200000)",
+                timeout=300)
+    backup(standby, "now")
+    wait_until("both have it", lambda: primary.status()["dumps"]["copies"] == 2)
+    first, = files(standby)
+    assert first.stat().st_size > shutil.disk_usage(standby.folder).total // 10
+
+    for node in cluster.nodes:
+        leave_for_dumps(node, first.stat().st_size + (40 << 20))
+    backup(standby, "now")
+    second, = files(standby)
+    assert second.name > first.name
+    wait_until("the copy is renewed, too", lambda: [file.name for file in files(primary)] == [second.name])
+    wait_until("nothing is wrong", lambda: not any(node.status()["conditions"] for node in cluster.nodes))
+    assert not any(words in node.log() for node in cluster.nodes for words in ("refuses writes", "Dumps were deleted"))
+
+
+def test_older_ones_make_way_and_the_last_goes_only_for_writes(make_cluster):
     _, node = started(make_cluster, 1, disk="1500M")
+    node.sql(NOISE, [50000], **APP)
     backup(node, "now")
     first, = files(node)
     # An older dump that leaves room for one more of 3.5 MB, but not for two.
     large = first.with_stem("1000000000")
-    pad(first, shutil.disk_usage(node.folder).total // 10 - (6 << 20)).rename(large)
-    node.sql(NOISE, [50000], **APP)
+    pad(first, spare(node) // 2 - (9 << 20)).rename(large)
     backup(node, "now")
     assert large.exists()
     time.sleep(5)  # until fluxpgd has seen both
     backup(node, "now")
     assert not large.exists() and len(files(node)) == 3
 
-    newest = files(node)[-1]
-    pad(newest, shutil.disk_usage(node.folder).total // 10 - (2 << 20)).rename(newest)
+    *older, newest = files(node)
+    for file in older:
+        file.unlink()
+    pad(newest, shutil.disk_usage(node.folder).total // 10).rename(newest)
+    leave_for_dumps(node, newest.stat().st_size - (20 << 20))
     restart(node, DUMPS_EVERY="10s")
     assert "does not fit" in wait_until("it warns", lambda: warning(node))
     assert files(node) == [newest] and node.status()["health"] == "healthy"
 
     restart(node, DUMPS_EVERY="1d")
+    (node.folder / "filler").unlink()
     free = shutil.disk_usage(node.folder).free
     run("fallocate", "-l", free - (200 << 20), node.folder / "filler")
     time.sleep(5)
@@ -325,27 +360,3 @@ def test_they_take_a_tenth_and_the_last_goes_only_for_writes(make_cluster):
     backup(node, "now")
     wait_until("the warning ends", lambda: not node.status()["conditions"])
     assert "refuses writes" not in node.log()
-
-
-def test_older_cluster_gets_a_suggestion_and_a_variable_decides(make_cluster):
-    def state():
-        status = node.status()
-        return "dumps" in status, "dumps" in [each["code"] for each in status.get("suggestions", ())]
-
-    _, node = started(make_cluster, 1)
-    assert state() == (True, False)
-    node.exec("rm", f"{PGDATA}/keeps-dumps")
-    wait_until("they are suggested", lambda: state() == (False, True))
-    restart(node, BACKUP_ENABLED='"True"')
-    wait_until("they are on", lambda: state() == (True, False))
-    assert node.status()["conditions"] == []
-    backup(node, "now")
-    restart(node, DUMPS="false")
-    assert "set DUMPS=on" in refusal(node, "now")
-    assert state() == (False, False) and " dump " in backup(node, "list")
-
-    restart(node, DUMPS=None, BACKUP_ENABLED=None, BACKUP_TYPE="posix", BACKUP_PATH="/tmp/repository")
-    node.exec("touch", f"{PGDATA}/keeps-dumps")
-    assert "CREATE TABLE public.t" in backup(node, "extract", "--dumps", "--at", "latest")
-    time.sleep(5)  # until fluxpgd has seen the file
-    assert state() == (False, False)

@@ -8,24 +8,27 @@ namespace {
 
 using DumpServer = DumpFacts::Server;
 
-// After a start, the node has more urgent work, and a new database is still empty.
+// After a start, the node has more urgent work, and a new database is still empty. A repository
+// gets the same time for its first backup, or to answer again.
 constexpr Duration kCalmBeforeDump = minutes(15);
 constexpr Duration kFailedDumpRests = minutes(5);
 constexpr Duration kFailedCopyRests = seconds(10);
 constexpr int kDumpRestGrowsBy = 4;
 constexpr std::chrono::hours kDumpIsLateAfter{12};
+constexpr Duration kBackupIsLateAfter = std::chrono::hours(12);
 constexpr Duration kDumpsAreVerifiedEvery = std::chrono::hours(24);
 constexpr DumpTime kUnwantedDumpsStay = DumpTime{7} * 86400;  // seconds
 constexpr std::ptrdiff_t kDumpCopies = 5;  // each takes room, and is read from another node
 
 // Less than may stay, so that a dump is not copied and deleted in turn while the free space wavers.
+// Older dumps leave half of it free, because getting rows back and a major upgrade need room, too.
 void allot_room(const DumpFacts& facts, DumpPlan& plan) {
   Space space = facts.space;
   if (lacking(space, false) != 0)
     return;
   space.free -= std::min(space.free, full_mark(space.size) / 2);
-  plan.room = room_for_dumps(space, facts.shelf.bytes()) / kMb * kMb;
-  plan.spare = std::min(spare_for_dumps(space, facts.shelf.bytes()) / kMb * kMb, 2 * plan.room);
+  plan.spare = spare_for_dumps(space, facts.shelf.bytes(), facts.wal) / kMb * kMb;
+  plan.room = plan.spare / 2;
 }
 
 Dumps intact_dumps(const DumpShelf& shelf) {
@@ -49,19 +52,54 @@ Dumps dumps_to_keep(const DumpFacts& facts, const Dumps& intact, DumpTime now) {
   return kept;
 }
 
+// A disk may hold only one dump. Its last one can then make way for the next, as long as another
+// node has a way back that is as good. A node that makes a dump may be about to delete its own.
+std::vector<DumpTime> replaceable_dumps(const DumpFacts& facts, DumpTime now) {
+  std::vector<DumpTime> replaceable;
+  for (const auto& last : last_dumps(facts.shelf, now)) {
+    const auto is_as_good = [&](const auto& dump) {
+      return dump.first >= last.first && !is_flawed(facts, dump.first);
+    };
+    const auto has_way_back = [&](const auto& other) {
+      return !other.second.makes && std::ranges::any_of(other.second.dumps, is_as_good);
+    };
+    if (std::ranges::any_of(facts.others, has_way_back))
+      replaceable.push_back(last.first);
+  }
+  return replaceable;
+}
+
+bool has_good_successor(DumpTime time, const DumpFacts& facts, const Dumps& all, DumpTime now) {
+  return std::ranges::any_of(all, [&](const auto& dump) {
+    return dump.first > time && !is_flawed(facts, dump.first) && !is_dated_ahead(dump.first, now);
+  });
+}
+
 // A copy displaces only older dumps. Otherwise two would displace each other for ever.
-bool copy_fits(DumpTime time, std::uint64_t size, const DumpFacts& facts, const DumpPlan& plan) {
+bool copy_fits(DumpTime time, const Dumps& all, const DumpFacts& facts, const DumpPlan& plan,
+               DumpTime now) {
+  const bool is_history = has_good_successor(time, facts, all, now);
+  std::vector<DumpTime> may_go = plan.expendable;
+  if (!is_history)
+    may_go.insert(may_go.end(), plan.replaceable.begin(), plan.replaceable.end());
   Dumps after = facts.shelf.whole;
-  after[time] = size;
-  for (const DumpTime other : plan.expendable) {
+  after[time] = all.at(time);
+  for (const DumpTime other : may_go) {
     const bool is_better = is_flawed(facts, time) && facts.shelf.grade(other) > DumpGrade::kFlawed;
     if (other < time && !is_better)
       after.erase(other);
   }
-  return DumpShelf{after}.bytes() <= plan.room;
+  return DumpShelf{after}.bytes() <= (is_history ? plan.room : plan.spare);
 }
 
-std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, DumpTime now) {
+// While dumps are off. If that is because of the backups, a later backup must have taken its place.
+bool is_unwanted(DumpTime time, const DumpFacts& facts, DumpTime now) {
+  const bool is_replaced = facts.is_wanted == false || time <= facts.backups.newest;
+  return is_replaced && now - time > kUnwantedDumpsStay;
+}
+
+std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, bool is_on,
+                                    DumpTime now) {
   // A node that clones does not know yet whether dumps are on, and pg_rewind fails if a file
   // vanishes.
   if (facts.server == DumpServer::kDown)
@@ -83,15 +121,22 @@ std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, Du
   kept.merge(worth_keeping(safe, now));
   std::vector<DumpTime> expired;
   for (const auto& [time, size] : facts.shelf.whole) {
-    if (!kept.contains(time) || (!facts.is_on && now - time > kUnwantedDumpsStay))
+    if (!kept.contains(time) || (!is_on && is_unwanted(time, facts, now)))
       expired.push_back(time);
   }
-  if (!facts.is_on && facts.shelf.unfinished != 0)
+  if (!is_on && facts.shelf.unfinished != 0)
     expired.push_back(kUnfinishedDump);
   return expired;
 }
 
 }  // namespace
+
+// The age comes from this node's clock, so a report that is never renewed grows old, too.
+bool replace_dumps(const BackupsSeen& backups, DumpTime now) {
+  const bool is_overdue = seconds(now - backups.newest) > backups.interval + kBackupIsLateAfter;
+  const bool is_recent = !is_overdue && !is_dated_ahead(backups.newest, now);
+  return backups.are_sound && is_recent;
+}
 
 DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   const DumpTime time = dump_time(now.wall);
@@ -99,27 +144,29 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   for (const auto& [node, report] : facts.others)
     all.insert(report.dumps.begin(), report.dumps.end());
   DumpPlan plan;
-  plan.expired = expired_dumps(facts, all, time);
+  plan.is_on = facts.is_wanted.value_or(!replace_dumps(facts.backups, time));
+  plan.expired = expired_dumps(facts, all, plan.is_on, time);
   allot_room(facts, plan);
   plan.expendable = expendable_dumps(facts.shelf, time);
+  plan.replaceable = replaceable_dumps(facts, time);
   if (!all.empty())
     plan.newest = oldest_first(all, time).back();
 
   const bool is_due = all.empty() || is_dated_ahead(plan.newest, time) ||
                       dump_period(plan.newest, every_) < dump_period(time, every_);
-  due_.set(facts.is_on && is_due, now.boot);
+  due_.set(plan.is_on && is_due, now.boot);
   std::erase_if(setbacks_, [&](const auto& entry) {
     const DumpTime task = entry.first.dump;
     if (task == kUnfinishedDump)
-      return !is_due;
+      return !due_.holds();
     const bool has_succeeded =
         entry.second.error.empty() && facts.shelf.grade(task) == DumpGrade::kGood;
     return has_succeeded || (!all.contains(task) && !facts.shelf.whole.contains(task));
   });
-  const bool is_calm = works_.holds_for(facts.server != DumpServer::kDown, now.boot,
+  const bool is_calm = works_.holds_for(plan.is_on && facts.server != DumpServer::kDown, now.boot,
                                         std::min(every_, kCalmBeforeDump));
   const bool is_able =
-      facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
+      plan.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
   plan.report.is_ready = is_able && is_calm && !rests(now, {kUnfinishedDump, Work::kWriting});
   if (is_able) {
     plan.task = to_verify(now, facts.shelf);
@@ -132,13 +179,13 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
       running_ = Task{*plan.task, plan.verifies ? Work::kReading : Work::kWriting};
   }
 
-  if (facts.server != DumpServer::kDown)
+  if (plan.is_on && facts.server != DumpServer::kDown)
     plan.report.dumps = intact_dumps(facts.shelf);
   for (const auto& dump : facts.shelf.of_grade(DumpGrade::kFlawed))
     plan.report.flawed.insert(dump.first);
-  plan.report.is_standby = facts.is_on && facts.server == DumpServer::kStandby;
+  plan.report.is_standby = plan.is_on && facts.server == DumpServer::kStandby;
   plan.report.makes = running_ && running_->dump == kUnfinishedDump;
-  if (facts.is_on)
+  if (plan.is_on)
     plan.report.trouble = trouble(now, facts, all, plan);
   return plan;
 }
@@ -204,9 +251,11 @@ std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& s
 std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts,
                                             const Dumps& all, const DumpPlan& plan) const {
   std::optional<DumpTime> found;
-  for (const auto& [time, size] : dumps_to_keep(facts, all, dump_time(now.wall))) {
-    const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, dump_time(now.wall));
-    if (is_wanted && !rests(now, {time, Work::kWriting}) && copy_fits(time, size, facts, plan))
+  const DumpTime present = dump_time(now.wall);
+  for (const auto& [time, size] : dumps_to_keep(facts, all, present)) {
+    const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, present);
+    if (is_wanted && !rests(now, {time, Work::kWriting}) &&
+        copy_fits(time, all, facts, plan, present))
       found = time;
   }
   return found;
@@ -233,7 +282,7 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
   }
   if (all.empty() || !needs_copy(facts, plan.newest))
     return "";
-  if (!copy_fits(plan.newest, all.at(plan.newest), facts, plan))
+  if (!copy_fits(plan.newest, all, facts, plan, dump_time(now.wall)))
     return "has no room for a copy of the newest dump";
   return error_of(plan.newest).empty() ? ""
                                        : "could not copy the newest dump: " + error_of(plan.newest);

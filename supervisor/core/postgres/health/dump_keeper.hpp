@@ -26,6 +26,17 @@ struct DumpReport {
   std::string loss;     // the same, about a way back that it has given up
 };
 
+// What the backups' report says about the repository. Without a report, it has nothing.
+struct BackupsSeen {
+  // The end of the newest intact backup of this database, which this cluster has written. 0: none.
+  DumpTime newest = 0;
+  Duration interval{};
+  bool are_sound = false;  // the repository can be read, takes the WAL, and shows no problem
+};
+
+// True if the backups are known to be a way back, so that none is needed in dumps.
+bool replace_dumps(const BackupsSeen& backups, DumpTime now);
+
 struct DumpFacts {
   enum class Server : std::uint8_t {
     kDown,
@@ -33,23 +44,27 @@ struct DumpFacts {
     kStandby,
     kPrimary
   } server = Server::kDown;
-  bool is_on = false;
+  std::optional<bool> is_wanted = {};  // by a variable; nullopt: the backups decide
+  BackupsSeen backups = {};
   bool is_upgraded = false;  // right now
   Space space;
-  DumpShelf shelf;  // as it is after the last task
+  std::uint64_t wal = 0;  // bytes
+  DumpShelf shelf;        // as it is after the last task
   std::map<NodeId, DumpReport> others;
 };
 
 struct DumpPlan {
+  bool is_on = false;
   // The dump to copy; kUnfinishedDump: make one. The answer is DumpKeeper::ended().
   std::optional<DumpTime> task;
   bool verifies = false;  // the task is to read the checksums of this node's file instead
   std::vector<DumpTime> expired;
   // For any dump that is written, also at an operator's command.
-  std::uint64_t room = 0;   // for all dumps together
-  std::uint64_t spare = 0;  // the same, while the new one is unfinished
+  std::uint64_t spare = 0;  // for all dumps together
+  std::uint64_t room = 0;   // beyond this, the expendable ones make way for the new one
   std::vector<DumpTime> expendable;
-  DumpTime newest = 0;  // of all nodes, and verified; 0: there is none
+  std::vector<DumpTime> replaceable;  // these make way, too, but only beyond `spare`
+  DumpTime newest = 0;                // of all nodes, and verified; 0: there is none
   DumpReport report;
 };
 

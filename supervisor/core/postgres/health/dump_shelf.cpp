@@ -98,17 +98,15 @@ std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now) {
 }
 
 std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& space, DumpTime now) {
-  if (space.size == 0)
-    return {};
   std::vector<DumpTime> in_the_way;
-  // An unfinished dump displaces no other. It may exceed the dumps' share, but not what the disk
-  // can spare.
-  if (shelf.unfinished != 0 && shelf.bytes() > spare_for_dumps(space, shelf.bytes()))
+  // The budget of WAL counts these dumps as free space, so they need not go for its sake.
+  const std::uint64_t spare = spare_for_dumps(space, shelf.bytes(), 0);
+  // An unfinished dump displaces no other.
+  if (shelf.unfinished != 0 && shelf.bytes() > spare)
     in_the_way.push_back(kUnfinishedDump);
-  const std::uint64_t room = room_for_dumps(space, shelf.bytes());
   std::uint64_t held = shelf.bytes() - shelf.unfinished;
   for (const DumpTime time : expendable_dumps(shelf, now)) {
-    if (held <= room)
+    if (held <= spare)
       break;
     held -= shelf.whole.at(time);
     in_the_way.push_back(time);

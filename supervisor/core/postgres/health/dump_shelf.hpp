@@ -54,7 +54,7 @@ std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now);
 // dumps make one expire, and no clock.
 Dumps worth_keeping(const Dumps& dumps, DumpTime now);
 // The last way back: the newest dump of the best grade, and later ones that may yet prove good.
-// Only the WayBackKeeper gives these up.
+// These go only for a newer dump, or when the WayBackKeeper gives them up.
 Dumps last_dumps(const DumpShelf& shelf, DumpTime now);
 // All others, in the order in which they may be deleted.
 std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now);

@@ -75,13 +75,12 @@ bool needs_room_of_old_copy(const Space& space) {
   return space.free < space.size / 10 + std::min(space.size / 5, 5 * 1024 * kMb);
 }
 
-std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held) {
+std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held, std::uint64_t wal) {
+  const std::uint64_t low_mark = whole_reserve(space.size) + space.size / 10;
+  const std::uint64_t mark_of_wal = kept_unused(space) + wal;  // see budget_of()
+  const std::uint64_t mark = std::max({roomy_mark(space), low_mark, mark_of_wal});
   const std::uint64_t without = unused(space) + held;
-  return std::max(without - std::min(without, roomy_mark(space)), least_gain(space.size));
-}
-
-std::uint64_t room_for_dumps(const Space& space, std::uint64_t held) {
-  return std::min(space.size / 10, spare_for_dumps(space, held));
+  return std::max(without - std::min(without, mark), least_gain(space.size));
 }
 
 bool has_margin(const Space& space) {

@@ -37,10 +37,9 @@ bool is_roomy(const Space& space);
 // True early enough that neither a clone nor the application runs out of room because of an old
 // copy.
 bool needs_room_of_old_copy(const Space& space);
-// What the disk can spare for dumps, which now take `held`, before anything else has to give way.
-std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held);
-// How much of that they may keep. Beyond that, all but the last good one go at once.
-std::uint64_t room_for_dumps(const Space& space, std::uint64_t held);
+// What the disk can spare for dumps, which now take `held`. With that much it is still roomy and
+// not low, and `wal` is within its budget.
+std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held, std::uint64_t wal);
 // True if a standby can go on receiving, even though its disk is full.
 bool has_margin(const Space& space);
 // The nearer the mark, the sooner the next look.

@@ -7,6 +7,7 @@
 
 #include "supervisor/core/postgres/health/dump_keeper.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
+#include "supervisor/daemon/health/disk_usage.hpp"
 #include "supervisor/daemon/health/dumps/dump_files.hpp"
 #include "supervisor/daemon/health/dumps/losses.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
@@ -24,6 +25,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, flawed, is_st
 
 namespace fluxpg::daemon::health {
 
+using supervisor::health::BackupsSeen;
 using supervisor::health::dump_time;
 using supervisor::health::DumpFacts;
 using supervisor::health::DumpGrade;
@@ -51,10 +53,20 @@ std::optional<bool> dumps_are_wanted(const Settings& settings) {
       spelling::lower(settings.dumps == "auto" ? settings.dumps_of_flux : settings.dumps));
 }
 
+// Only the repository's writer reports figures. `at_risk` is missing while the repository cannot be
+// read, or does not lead up to this database.
+BackupsSeen backups_seen(supervisor::Figures figures) {
+  const bool are_sound = figures.contains("at_risk") && figures["problems"] == 0;
+  return {static_cast<DumpTime>(figures["intact"]),
+          seconds(static_cast<std::int64_t>(figures["interval"])), are_sound};
+}
+
 class DumpsService final : public Service {
  public:
   explicit DumpsService(const Surroundings& around)
-      : around_(around), context_(around.context), task_(context_.timers) {}
+      : around_(around), context_(around.context), task_(context_.timers) {
+    facts_.is_wanted = dumps_are_wanted(context_.settings);
+  }
 
   void look(const supervisor::NodeStatus& status) override {
     if (!status.self || context_.now().boot < look_at_)
@@ -62,11 +74,12 @@ class DumpsService final : public Service {
     look_at_ = context_.now().boot + kLookAtDumpsEvery;
     self_ = status.self;
     facts_.is_upgraded = status.upgrade && status.upgrade->stage != supervisor::UpgradeStage::kNone;
+    facts_.backups = backups_seen(status.backup_figures);
     const auto work = [disk = postgres_reserve(context_.settings),
                        expired = std::exchange(plan_.expired, {})] {
       delete_dumps(disk.volume, expired);
       const DumpShelf shelf = read_dump_shelf(disk.volume);
-      return Seen{disk.measure(), shelf, !is_absent(disk.volume + "/" FLUXPG_KEEPS_DUMPS),
+      return Seen{disk.measure(), shelf, wal_bytes(disk.volume),
                   recent_loss(disk.volume, !shelf.whole.empty())};
     };
     // The keeper learns of a task's end together with files that were listed after it.
@@ -74,15 +87,11 @@ class DumpsService final : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (!is_wanted_ && !context_.settings.dumps_of_flux.empty()) {
+    if (!facts_.is_wanted && !context_.settings.dumps_of_flux.empty()) {
       status.add({"variable-unused", status.self_name,
                   "BACKUP_ENABLED has no effect: it takes true or false",
                   supervisor::Severity::kWarning, "BACKUP_ENABLED"});
     }
-    if (!facts_.is_on && !is_wanted_ && !has_bucket_ && facts_.server != DumpFacts::Server::kDown)
-      status.suggestions.push_back({"dumps", "",
-                                    "deleted rows cannot be brought back. Set DUMPS=on for nightly "
-                                    "dumps, or name a bucket in BACKUP_URL"});
     supervisor::DumpsView view{plan_.newest, dump_time(context_.now().wall) - plan_.newest, 0};
     for (const supervisor::MemberRow& row : status.members) {
       if (row.node != self_ && !facts_.others.contains(row.node))
@@ -99,7 +108,7 @@ class DumpsService final : public Service {
       if (!report.trouble.empty())
         status.warn("dumps-fail", row.name, row.name + " " + report.trouble);
     }
-    if (facts_.is_on)
+    if (plan_.is_on)
       status.dumps = view;
   }
 
@@ -107,7 +116,7 @@ class DumpsService final : public Service {
   struct Seen {
     Space space;
     DumpShelf shelf;
-    bool is_marked = false;
+    std::uint64_t wal = 0;
     std::string loss;
   };
 
@@ -127,9 +136,11 @@ class DumpsService final : public Service {
       keeper_->ended(context_.now(), *task_error);
       task_error_.reset();
     }
-    facts_ = {server(),           is_wanted_.value_or(seen.is_marked && !has_bucket_),
-              facts_.is_upgraded, seen.space,
-              seen.shelf,         {}};
+    facts_.server = server();
+    facts_.space = seen.space;
+    facts_.wal = seen.wal;
+    facts_.shelf = seen.shelf;
+    facts_.others.clear();
     for (const Posting& posting : around_.board.read(kDumpsTopic, kDumpsHeardWithin)) {
       if (posting.node != self_)
         facts_.others[posting.node] =
@@ -137,9 +148,7 @@ class DumpsService final : public Service {
     }
     plan_ = keeper_->look(context_.now(), facts_);
     plan_.report.loss = seen.loss;
-    if (!facts_.is_on)
-      plan_.report.dumps.clear();
-    around_.board.post(kDumpsTopic, facts_.is_on || !seen.loss.empty()
+    around_.board.post(kDumpsTopic, plan_.is_on || !seen.loss.empty()
                                         ? json_without_defaults<nlohmann::json>(plan_.report)
                                         : "");
     permit_and_run(plan_.task);
@@ -168,10 +177,11 @@ class DumpsService final : public Service {
                                   {"port", std::to_string(s.ports.postgres)},
                                   {"database", s.database.empty() ? s.user : s.database},
                                   {"on_flux", s.nodes.empty()}};
-    return ascii_json(nlohmann::json{{"is_on", facts_.is_on},
-                                     {"room", facts_.is_on ? plan_.room : 0},
-                                     {"spare", plan_.spare},
+    return ascii_json(nlohmann::json{{"is_on", plan_.is_on},
+                                     {"room", plan_.room},
+                                     {"spare", plan_.is_on ? plan_.spare : 0},
                                      {"expendable", plan_.expendable},
+                                     {"replaceable", plan_.replaceable},
                                      {"settings", settings}});
   }
 
@@ -195,8 +205,6 @@ class DumpsService final : public Service {
   const Surroundings& around_;
   const Context& context_;
   BackgroundTask task_;
-  const std::optional<bool> is_wanted_ = dumps_are_wanted(context_.settings);
-  const bool has_bucket_ = is_there(FLUXPG_BACKUP_SETTINGS);
   NodeId self_;
   std::optional<DumpKeeper> keeper_;
   DumpFacts facts_;

@@ -23,6 +23,15 @@ from .reviving import Reviving, Unloadable
 NONE_YET = "There is no dump yet. The first begins within 15 minutes of PostgreSQL's start, or with `fluxpgctl backup now --dumps`"
 
 
+def with_other_way(text: str, verb: str) -> str:
+    """Adds to the answer of a command that has turned to the repository. Dumps are on whenever that one is of no use."""
+    works_with_dumps = verb in ("now", "list", "extract", "check")
+    if not works_with_dumps or not (shelf.permit().is_on or shelf.sizes()):
+        return text
+    advice = f"For the nightly dumps on the nodes, run `fluxpgctl backup {verb}` with --dumps."
+    return f"{text.rstrip('.')}. {advice}" if text else advice
+
+
 def _unasked(found: copies.Survey) -> str:
     return f"There may be further dumps, because {some(found.silent)} did not answer." if found.silent else ""
 

@@ -31,10 +31,11 @@ class OutOfRoom(Failed):
 
 class Permit(NamedTuple):
     is_on: bool = False
-    room: int = 0  # for all dumps together
+    room: int = 0  # beyond this, the expendable dumps make way for a new one
     expendable: list[int] = []  # in the order in which they may be deleted
     settings: dict[str, Any] = {}  # for a node without a repository
-    spare: int = 0  # for all dumps together, while the new one is unfinished
+    spare: int = 0  # for all dumps together
+    replaceable: list[int] = []  # the last good ones, if another node has one. They make way only beyond `spare`
 
 
 def permit() -> Permit:
@@ -78,16 +79,17 @@ def _making_way(size: int, time: float, is_bad: bool) -> list[int]:
     allowed = permit()
     others = {other: its for other, its in sizes().items() if other != time}
     damaged = [other for other in others if verifying.read(file_of(other)).is_damaged]
-    candidates = [other for other in dict.fromkeys(damaged + allowed.expendable)
-                  if other in others and other < time and (not is_bad or verifying.read(file_of(other)).is_bad())]
     going = []
-    while sum(others.values()) + size > allowed.room:
-        if not candidates:
-            older = f", of which earlier ones take {amount(sum(others.values()))}" if others else ""
-            raise OutOfRoom(f"the dump does not fit: this disk can spare {amount(allowed.room)} for dumps{older}. Free some space, "
-                            "enlarge the disks, or name a bucket in BACKUP_URL")
-        going.append(candidates.pop(0))
-        del others[going[-1]]
+    for candidates, limit in ((damaged + allowed.expendable, allowed.room), (allowed.replaceable, allowed.spare)):
+        for other in candidates:
+            may_go = other in others and other < time and (not is_bad or verifying.read(file_of(other)).is_bad())
+            if may_go and sum(others.values()) + size > limit:
+                going.append(other)
+                del others[other]
+    if sum(others.values()) + size > allowed.spare:
+        older = f", of which earlier ones take {amount(sum(others.values()))}" if others else ""
+        raise OutOfRoom(f"the dump does not fit: this disk can spare {amount(allowed.spare)} for dumps{older}. Free some space, "
+                        "enlarge the disks, or name a bucket in BACKUP_URL")
     return going
 
 

@@ -25,6 +25,13 @@ def test_one_that_is_too_large_displaces_none():
     assert sorted(shelf.sizes()) == [1, 2, 3]
 
 
+def test_older_ones_make_way_first_and_the_last_only_if_it_must(monkeypatch):
+    monkeypatch.setattr(shelf, "permit", lambda: shelf.Permit(True, 3 * MB, [1, 2], spare=6 * MB, replaceable=[3]))
+    for megabytes, left in ((1, [2, 3]), (5, [3]), (6, [])):
+        shelf.make_way(megabytes * MB, math.inf, is_bad=False)
+        assert sorted(shelf.sizes()) == left
+
+
 def test_only_a_good_one_displaces_good_ones():
     with pytest.raises(shelf.OutOfRoom):
         shelf.make_way(2 * MB, math.inf, is_bad=True)

@@ -28,7 +28,6 @@ class NightlyDumps : public ::testing::Test {
   NightlyDumps() {
     for (std::uint8_t n = 1; n <= 3; ++n) {
       hosts.push_back({testing::node_id(n)});
-      hosts.back().facts.is_on = true;
       hosts.back().facts.server = n == 1 ? Server::kPrimary : Server::kStandby;
     }
     now.wall += hours(24 * 20'000 + 12);
@@ -51,11 +50,13 @@ class NightlyDumps : public ::testing::Test {
     DumpShelf after = shelf;
     after.whole[time] = bytes;
     after.notes[time] = {dump_time(now.wall), false, flaw};
-    for (const DumpTime other : host.plan.expendable) {
-      const bool may_go = (task == kUnfinishedDump || other < task) && shelf.grade(other) <= after.grade(time);
-      if (after.bytes() > host.plan.room && may_go) after.whole.erase(other);
+    for (const auto& [others, limit] : {std::pair(host.plan.expendable, host.plan.room), {host.plan.replaceable, host.plan.spare}}) {
+      for (const DumpTime other : others) {
+        const bool may_go = (task == kUnfinishedDump || other < task) && shelf.grade(other) <= after.grade(time);
+        if (after.bytes() > limit && may_go) after.whole.erase(other);
+      }
     }
-    if (after.bytes() > host.plan.room) return "it does not fit";
+    if (after.bytes() > host.plan.spare) return "it does not fit";
     shelf = after;
     if (host.rotten == time) host.rotten = 0;
     return host.flaw;
@@ -73,7 +74,6 @@ class NightlyDumps : public ::testing::Test {
         host.facts.others.erase(host.id);
         host.plan = host.keeper.look(now, host.facts);
         for (const DumpTime gone : host.plan.expired) host.facts.shelf.whole.erase(gone);
-        ASSERT_LE(host.facts.shelf.bytes(), 2000 * kMb);
       }
     }
   }
@@ -81,12 +81,21 @@ class NightlyDumps : public ::testing::Test {
   void add_standbys(std::uint8_t first, std::uint8_t last) {
     for (std::uint8_t n = first; n <= last; ++n) {
       hosts.push_back({testing::node_id(n)});
-      hosts.back().facts.is_on = true;
       hosts.back().facts.server = Server::kStandby;
     }
   }
   std::ptrdiff_t holders() const {
     return std::ranges::count_if(hosts, [](const Host& host) { return !host.facts.shelf.whole.empty(); });
+  }
+  void report_backups(BackupsSeen backups) {
+    for (Host& host : hosts) host.facts.backups = backups;
+  }
+  // A repository that works makes one backup a day.
+  void run_with_backups(int days) {
+    for (; days > 0; --days) {
+      report_backups({dump_time(now.wall), hours(24), true});
+      run(hours(24));
+    }
   }
   Dumps& of(std::size_t host) { return hosts.at(host).facts.shelf.whole; }
 
@@ -141,7 +150,7 @@ TEST_F(NightlyDumps, OneThatMayLackRowsWarnsUntilTheNext) {
 TEST_F(NightlyDumps, NewestStaysUntilTheNextIsWhole) {
   run(hours(48));
   const DumpTime newest = hosts[0].plan.newest;
-  size = 3000 * kMb;
+  size = 12'000 * kMb;
   run(hours(24 * 30));
   EXPECT_EQ(hosts[1].plan.report.trouble, "could not make the nightly dump: it does not fit");
   EXPECT_EQ(of(1).size(), 3U);
@@ -247,7 +256,7 @@ TEST_F(NightlyDumps, GoOnAfterAClockWasAhead) {
 
 TEST_F(NightlyDumps, ExpireAfterAWeekWhenOffButNotDuringAClone) {
   run(hours(1));
-  for (Host& host : hosts) host.facts.is_on = false;
+  for (Host& host : hosts) host.facts.is_wanted = false;
   hosts[2].facts.server = Server::kDown;
   run(hours(24 * 6));
   EXPECT_EQ(of(0).size(), 1U);
@@ -256,10 +265,107 @@ TEST_F(NightlyDumps, ExpireAfterAWeekWhenOffButNotDuringAClone) {
   EXPECT_EQ(of(2).size(), 1U);
 }
 
+TEST(Backups, ReplaceDumpsOnlyIfSoundAndRecent) {
+  constexpr DumpTime kNow = 1'800'000'000;
+  constexpr DumpTime kHour = 3600;
+  EXPECT_TRUE(replace_dumps({kNow - 36 * kHour, hours(24), true}, kNow));
+  EXPECT_FALSE(replace_dumps({kNow - 37 * kHour, hours(24), true}, kNow));
+  EXPECT_FALSE(replace_dumps({kNow + 2 * kHour, hours(24), true}, kNow));
+  EXPECT_FALSE(replace_dumps({kNow, hours(24), false}, kNow));
+  EXPECT_FALSE(replace_dumps({0, hours(24), true}, kNow));
+  EXPECT_FALSE(replace_dumps({}, kNow));
+}
+
+TEST_F(NightlyDumps, GoOnUntilTheRepositoryHasABackupAndReturnWithoutOne) {
+  run(hours(24));
+  EXPECT_EQ(sizes.size(), 2U);
+  run_with_backups(6);
+  EXPECT_EQ(of(0), sizes) << "no new one, and the others stay for a week";
+  run_with_backups(2);
+  EXPECT_EQ(holders(), 0);
+  run(hours(13));  // the report stays as it is
+  EXPECT_EQ(holders(), 3);
+}
+
+TEST_F(NightlyDumps, ShortFailureOfTheRepositoryCausesNone) {
+  run_with_backups(1);
+  report_backups({});
+  run(minutes(14));
+  run_with_backups(1);
+  EXPECT_TRUE(sizes.empty());
+}
+
+TEST_F(NightlyDumps, StayUntilALaterBackupReplacesThem) {
+  const DumpTime backup = dump_time(now.wall);
+  run(hours(1));
+  report_backups({backup, hours(24 * 30), true});
+  run(hours(24 * 10));
+  EXPECT_EQ(of(0).size(), 1U);
+  run_with_backups(1);
+  EXPECT_EQ(holders(), 0);
+}
+
+TEST_F(NightlyDumps, VariableWinsOverTheBackups) {
+  for (Host& host : hosts) host.facts.is_wanted = true;
+  run_with_backups(1);
+  EXPECT_EQ(holders(), 3);
+}
+
+TEST_F(NightlyDumps, LargeOneIsRenewedEachNight) {
+  size = 7300 * kMb;
+  for (Host& host : hosts) host.data = 8000 * kMb;  // with its WAL
+  run(hours(24 * 3));
+  EXPECT_EQ(sizes.size(), 4U);
+  for (const Host& host : hosts) {
+    EXPECT_EQ(host.facts.shelf.whole, Dumps{*sizes.rbegin()});
+    EXPECT_EQ(host.plan.report.trouble, "");
+    EXPECT_LE(host.made + host.copied, 4);
+  }
+}
+
+TEST_F(NightlyDumps, OnlyCopyInTheClusterMakesNoWay) {
+  size = 7300 * kMb;
+  run(hours(1));
+  const Dumps first = of(1);
+  hosts[0].facts.server = Server::kDown;
+  hosts[2].facts.server = Server::kDown;
+  run(hours(24));
+  EXPECT_EQ(of(1), first);
+
+  DumpFacts facts = hosts[1].facts;
+  facts.others[hosts[2].id].dumps = first;
+  EXPECT_EQ(hosts[1].keeper.look(now, facts).replaceable.size(), 1U);
+  facts.others[hosts[2].id].makes = true;
+  EXPECT_TRUE(hosts[1].keeper.look(now, facts).replaceable.empty());
+}
+
+TEST_F(NightlyDumps, OlderOnesLeaveHalfOfTheRoom) {
+  size = 1500 * kMb;
+  run(hours(24 * 7));
+  EXPECT_EQ(of(0).size(), 3U);
+  EXPECT_EQ(hosts[0].copied, 8) << "none that has made way comes back";
+}
+
+TEST(RoomForDumps, LeavesTheDiskRoomyAndWalWithinItsBudget) {
+  for (const std::uint64_t gigabytes : {5U, 20U, 200U, 800U}) {
+    for (const std::uint64_t share_of_wal : {100U, 5U}) {
+      const std::uint64_t size = gigabytes * 1000 * kMb;
+      const std::uint64_t wal = size / share_of_wal;
+      Space space{size, size * 2 / 3 - wal, whole_reserve(size)};
+      const std::uint64_t spare = spare_for_dumps(space, 0, wal);
+      EXPECT_GT(spare, size / 10);
+      space.free -= spare - 1;
+      EXPECT_TRUE(is_roomy(space)) << gigabytes;
+      EXPECT_FALSE(is_low(space)) << gigabytes;
+      EXPECT_FALSE(budget_of(space, {.wal = wal}, {}).wal_is_over_budget) << gigabytes;
+    }
+  }
+}
+
 TEST_F(NightlyDumps, CopiesComeToRestAfterRandomFaults) {
   Random random(1);
   for (int day = 0; day < 100; ++day) {
-    size = (1 + random.below(900)) * kMb;
+    size = (1 + random.below(9000)) * kMb;
     std::swap(hosts[0].facts.server, hosts[random.below(3)].facts.server);
     if (random.below(4) == 0) of(random.below(3)).clear();
     hosts[0].data = random.below(17'900) * kMb;
