@@ -27,7 +27,7 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
-from . import check, finish, following, incomplete, later_writes, leftovers, opening, publisher, record, setback
+from . import check, comparison, finish, following, incomplete, leftovers, opening, publisher, record, setback
 from .arguments import address
 from .errors import first_error, some
 from .node import Node, open_source
@@ -49,7 +49,7 @@ def _require_unchanged_source(node: Node, imported: Record) -> None:
     try:
         source = address(node.variables["import_from"])
         # Another server may have the same snapshot by chance.
-        change = later_writes.look(source, imported.baseline | ({} if source.place == imported.place else {"snapshot": None}))
+        change = comparison.later_writes(source, imported.baseline | ({} if source.place == imported.place else {"snapshot": None}))
     except Failed as error:
         raise Failed(f"{unknown} {error}") from None
     if change:

@@ -11,8 +11,7 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.loading import analyze
 from ..common.session import Session, identifier, literal
-from . import (arrival, catalog, comparison, incomplete, later_writes, leftovers, lookups, pinning, publisher, record, samples, schema,
-               source, views)
+from . import arrival, catalog, comparison, incomplete, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
@@ -110,7 +109,7 @@ def _copy_once(server: Server, origin: Session, found: source.Source, request: R
     imported = _copy(server, origin, found, request, tell)
     origin.connection.close()  # its snapshot holds back the source's VACUUM
     tell("all is copied, and the source is checked for later writes")
-    return imported._replace(notes=[*later_writes.notes(request.address, imported.baseline), *imported.notes])
+    return imported._replace(notes=[*comparison.notes_of_later_writes(request.address, imported.baseline), *imported.notes])
 
 
 def _copy_with_slot(server: Server, origin: Session, found: source.Source, request: Request, tell: Tell) -> record.Record:

@@ -31,7 +31,7 @@ class Record(NamedTuple):
     tables: dict[str, str] = {}  # see arrival.versions
     rewritten: list[str] = []  # during the copy, so that it may lack their rows
     missing: list[str] = []  # those of the notes that are incomplete.Missing
-    baseline: dict[str, Any] = {}  # see later_writes.Baseline. Only without a slot
+    baseline: dict[str, Any] = {}  # see comparison.Baseline. Only without a slot
 
 
 class Progress(NamedTuple):
