@@ -1,7 +1,7 @@
 """Nightly dumps are on unless a variable turns them off, or the backups work."""
 import time
 
-from applications import APP_VARIABLES, make_table
+from applications import APP, APP_VARIABLES
 from cluster import PGDATA
 from stores import folder_store, in_lone_container, wait_for_status
 from test_dumps import backup, files, refusal, restart, started
@@ -30,8 +30,8 @@ def test_they_go_on_until_the_repository_has_a_backup(make_cluster):
             assert "with --dumps" in node.ctl("backup", *command).stderr, command
 
     cluster = make_cluster(1, env={**APP_VARIABLES, "BACKUP_ULR": "s3://key:secret@127.0.0.1/bucket"})
-    make_table(cluster)
     node, = cluster.nodes
+    wait_until("the application has a table", lambda: node.sql("CREATE TABLE t (); SELECT true", **APP))
     require_dumps()
 
     store = folder_store(cluster)

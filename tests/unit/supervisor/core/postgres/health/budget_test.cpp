@@ -84,5 +84,21 @@ TEST(VacuumPace, IsValidAndNeverSpeedsUpAutovacuum) {
   }
 }
 
+TEST(RoomForDumps, LeavesTheDiskRoomyAndWalWithinItsBudget) {
+  for (const std::uint64_t gigabytes : {5U, 20U, 200U, 800U}) {
+    for (const std::uint64_t share_of_wal : {100U, 5U}) {
+      const std::uint64_t size = gigabytes * 1000 * kMb;
+      const std::uint64_t wal = size / share_of_wal;
+      Space space{size, size * 2 / 3 - wal, whole_reserve(size)};
+      const std::uint64_t spare = spare_for_dumps(space, 0, wal);
+      EXPECT_GT(spare, size / 10);
+      space.free -= spare - 1;
+      EXPECT_TRUE(is_roomy(space)) << gigabytes;
+      EXPECT_FALSE(is_low(space)) << gigabytes;
+      EXPECT_FALSE(budget_of(space, {.wal = wal}, {}).wal_is_over_budget) << gigabytes;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace fluxpg::supervisor::health

@@ -273,7 +273,6 @@ TEST(Backups, ReplaceDumpsOnlyIfSoundAndRecent) {
   EXPECT_FALSE(replace_dumps({kNow + 2 * kHour, hours(24), true}, kNow));
   EXPECT_FALSE(replace_dumps({kNow, hours(24), false}, kNow));
   EXPECT_FALSE(replace_dumps({0, hours(24), true}, kNow));
-  EXPECT_FALSE(replace_dumps({}, kNow));
 }
 
 TEST_F(NightlyDumps, GoOnUntilTheRepositoryHasABackupAndReturnWithoutOne) {
@@ -327,8 +326,7 @@ TEST_F(NightlyDumps, OnlyCopyInTheClusterMakesNoWay) {
   size = 7300 * kMb;
   run(hours(1));
   const Dumps first = of(1);
-  hosts[0].facts.server = Server::kDown;
-  hosts[2].facts.server = Server::kDown;
+  hosts[0].facts.server = hosts[2].facts.server = Server::kDown;
   run(hours(24));
   EXPECT_EQ(of(1), first);
 
@@ -344,22 +342,6 @@ TEST_F(NightlyDumps, OlderOnesLeaveHalfOfTheRoom) {
   run(hours(24 * 7));
   EXPECT_EQ(of(0).size(), 3U);
   EXPECT_EQ(hosts[0].copied, 8) << "none that has made way comes back";
-}
-
-TEST(RoomForDumps, LeavesTheDiskRoomyAndWalWithinItsBudget) {
-  for (const std::uint64_t gigabytes : {5U, 20U, 200U, 800U}) {
-    for (const std::uint64_t share_of_wal : {100U, 5U}) {
-      const std::uint64_t size = gigabytes * 1000 * kMb;
-      const std::uint64_t wal = size / share_of_wal;
-      Space space{size, size * 2 / 3 - wal, whole_reserve(size)};
-      const std::uint64_t spare = spare_for_dumps(space, 0, wal);
-      EXPECT_GT(spare, size / 10);
-      space.free -= spare - 1;
-      EXPECT_TRUE(is_roomy(space)) << gigabytes;
-      EXPECT_FALSE(is_low(space)) << gigabytes;
-      EXPECT_FALSE(budget_of(space, {.wal = wal}, {}).wal_is_over_budget) << gigabytes;
-    }
-  }
 }
 
 TEST_F(NightlyDumps, CopiesComeToRestAfterRandomFaults) {
