@@ -96,9 +96,10 @@ def test_source_without_a_superuser_gives_none(make_cluster):
         node.env["IMPORT_FROM"] = source.url("keeper", "managed").replace("//postgres", "//keeper")
         node.start()
         wait_until("the application logs in", lambda: node.sql("SELECT true", **AS_APP))
+        report = node.exec("fluxpgctl", "import", "report").stdout
     assert node.rows("SELECT 'a' < 'B', is_super(), pg_has_role('postgres', 'MEMBER'), n FROM t", **AS_APP) == [(True, False, False, 1)]
     assert node.sql("SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = 'appdb'") == "app"
-    report = node.ctl("import", "report").stdout
     print(report)
+    assert "Equal to the source now" in report
     assert "provider cannot log in" in report and "keeper cannot" not in report and "source_postgres" in report
     assert node.sql("SELECT n FROM t", dbname="appdb", user="keeper", password="keeper") == 1
