@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from typing import Any
 
-from fluxpg.contract import KEEPS_DUMPS, PRIMARY_MOVES, SET_ASIDE, UNFINISHED
+from fluxpg.contract import PRIMARY_MOVES, SET_ASIDE, UNFINISHED
 
 KEPT = {SET_ASIDE, "lost+found"}
 
@@ -41,10 +41,9 @@ def remove_database(path: str) -> None:
 
 
 def mark_as_new(path: str) -> None:
-    """Turns on what an older database only gets as a suggestion, so a failure stops nothing. Clones and backups have the files, too."""
-    for name in (PRIMARY_MOVES, KEEPS_DUMPS):
-        with contextlib.suppress(OSError), open(os.path.join(path, name), "w") as file:
-            os.fsync(file.fileno())
+    """Turns on what an older database only gets as a suggestion, so a failure stops nothing. Clones and backups have the file, too."""
+    with contextlib.suppress(OSError), open(os.path.join(path, PRIMARY_MOVES), "w") as file:
+        os.fsync(file.fileno())
 
 
 def create(postgresql: Any, initdb: list[str], **options: Any) -> bool:

@@ -77,7 +77,6 @@ BEFORE_UPGRADE = f"{SET_ASIDE}/pgsql_tmp.before-upgrade"
 UPGRADED = "upgraded.json"  # `system_id`, `timeline` and `major` of the database from which this one was made, and `at` of its stop
 
 # Nightly dumps, also in the data directory: see docs/reference/dumps.md.
-KEEPS_DUMPS = "keeps-dumps"  # made with the database. Without DUMPS, there are dumps only if this file exists
 DUMPS = f"{SET_ASIDE}/pgsql_tmp.dumps"  # each is a file UNIX_TIME.zip
 UNFINISHED_DUMP = "unfinished"
 DUMP_NOTE = ".json"  # follows the name of its dump: see backup/dumps/verifying.py

@@ -224,6 +224,10 @@ inline constexpr ProblemKind kProblemKinds[] = {
     // An import replicates from its source, so this database takes no writes yet. The message also
     // names tables whose changes do not arrive.
     {"import-follows", "Stop the application's writes, then run `fluxpgctl import finish`."},
+    // The source of an import [has taken writes](import.md#writes-after-the-copy) that this
+    // database lacks.
+    {"import-outdated",
+     "Keep the source. Import again, or copy the changes and run `fluxpgctl import acknowledge`."},
     // The import [could not carry something over](import.md#what-could-not-be-carried-over).
     {"import-incomplete",
      "Read `fluxpgctl import report`, then run `fluxpgctl import acknowledge`."},

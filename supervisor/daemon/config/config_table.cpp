@@ -151,8 +151,8 @@ void add_postgres(Rows& t) {
   t.push_back(time("postgres.upgrade_after", "UPGRADE_AFTER", AT(upgrade_after), 5 * kS, 24 * kHour,
                    "all nodes must have worked for so long before that upgrade begins"));
   t.push_back(choice("postgres.dumps", "DUMPS", AT(dumps), "on|off|auto",
-                     "nightly dumps on the nodes' volumes. auto: on without a bucket, unless a "
-                     "release before 0.5.0 made the database"));
+                     "nightly dumps on the nodes' volumes. auto: on unless a repository has a "
+                     "recent backup"));
   t.push_back(text("postgres.dumps_of_flux", "BACKUP_ENABLED", Kind::kText, AT(dumps_of_flux),
                    "true or false decides while DUMPS is auto"));
   t.push_back(time("postgres.dumps_every", "DUMPS_EVERY", AT(dumps_every), 10 * kS, 24 * 7 * kHour,

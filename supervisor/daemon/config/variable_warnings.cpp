@@ -20,7 +20,7 @@ constexpr std::pair<const char*, const char*> kOfOtherImages[] = {
      "nightly dumps stay on the data volume, and BACKUP_URL names a bucket for backups"},
     {"BACKUP_INTERVAL_SECONDS", "set DUMPS_EVERY, or BACKUP_EVERY for a bucket"},
     {"BACKUP_RETENTION_COUNT BACKUP_MAX_TOTAL_BYTES",
-     "a week of dumps stays within a tenth of the disk. For a bucket, set BACKUP_RETENTION_FULL"},
+     "a week of dumps stays, as far as the disk has room. For a bucket, set BACKUP_RETENTION_FULL"},
     {"PATRONI_SYNCHRONOUS_", "set SYNCHRONOUS"},
     {"PATRONI_", "use patronictl edit-config"},
     {"PROXY_ENABLED PROXY_LISTEN_PORT PROXY_HEALTH_", "PRIMARY_PORT always leads to the primary"},

@@ -68,6 +68,6 @@ def test_command_lists_statements_with_reasons_and_without_values(shared, door):
     assert call["reason"] == "it calls pg_backend_pid()"
     text = door.node.ctl("round-trips").stdout
     assert "listed_only_here" in text and "confidential" not in text
-    for command in ("status", "metrics", "events"):
-        assert "listed_only_here" not in door.node.ctl("--json", command).stdout
+    for command in (["--json", "status"], ["metrics"], ["--json", "events"]):
+        assert "listed_only_here" not in door.node.ctl(*command).stdout
     assert "runs the primary" in shared.primary().ctl("round-trips").stdout

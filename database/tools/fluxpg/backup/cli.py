@@ -125,9 +125,12 @@ def _of_dumps(arguments: list[str]) -> Verb:
 
 def _settings_for_dumps() -> settings.Settings:
     permit = shelf.permit()
+    if not ON_A_NODE.exists() and not shelf.sizes():
+        sys.exit("This container is no node, so it cannot ask the cluster: run this command in a node's container. "
+                 "Outside a node, it can only read a repository that BACKUP_URL names.")
     if not permit.is_on and not shelf.sizes():
-        sys.exit("There are no nightly dumps: set DUMPS=on." if settings.OWN.exists() else
-                 "There are no backups: neither BACKUP_URL nor BACKUP_TYPE is set, and this container keeps no nightly dumps (DUMPS=on).")
+        sys.exit("This node has no nightly dumps: set DUMPS=on." if settings.OWN.exists() else
+                 "This node has no backups: neither BACKUP_URL nor BACKUP_TYPE is set, and it keeps no nightly dumps (DUMPS=on).")
     settings.forget_variables_of_clients()
     return settings.Settings(**permit.settings) if permit.settings else settings.Settings("", "")
 
@@ -158,15 +161,18 @@ def main(given: list[str]) -> None:
         work = reader or VERBS.get(verb)
     if not work:
         sys.exit(__doc__)
+    completed = functools.partial(dump_commands.with_other_way, verb="" if is_for_dumps else arguments[0])
     if own.problem and arguments[0] not in ("run", "restore", "copy-back"):
-        sys.exit(own.problem)
+        sys.exit(completed(own.problem))
     if verb not in ("run", "restore"):  # these clean up at their next start
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, lambda number, _: sys.exit(128 + number))
     try:
         work(own)
+        if verb == "list" and (advice := completed("")):
+            print(advice, file=sys.stderr)
     except (Failed, OSError) as error:
-        sys.exit(str(error))
+        sys.exit(completed(str(error)))
     finally:
         with contextlib.suppress(OSError):
             if verb != "give-up-wal" and not is_for_dumps:
