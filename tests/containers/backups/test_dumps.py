@@ -168,6 +168,23 @@ def test_lone_primary_gives_way_and_loses_no_rewritten_table(make_cluster, meanw
     assert "unfinished" not in node.exec("ls", f"{PGDATA}/{FOLDER}").stdout
 
 
+def test_broken_database_leaves_the_others_their_dump(make_cluster):
+    _, node = started(make_cluster, 1)
+    node.exec("sed", "-i", "s/^RESTS = .*/RESTS = (0, 0)/", MAKING)
+    node.sql(NOISE, [10], **APP)
+    node.sql("CREATE DATABASE side")
+    node.sql("CREATE TABLE lost AS SELECT 1", dbname="side")
+    file = node.sql("SELECT pg_relation_filepath('lost')", dbname="side")[0][0]
+    node.sql("CHECKPOINT")
+    node.exec("rm", f"{PGDATA}/{file}")
+
+    assert re.search("is kept, but .* lacks the database side", refusal(node, "now"))
+    assert "lacks the database side" in backup(node, "list")
+    assert "\n10\t" in backup(node, "extract", "--at", "latest", "--database", "appdb")
+    for choice in ([], ["--database", "side"]):
+        assert "lacks the database side" in refusal(node, "extract", "--at", "latest", *choice)
+
+
 def test_standby_dumps_although_a_table_is_truncated_all_the_time(make_cluster, meanwhile):
     cluster, primary = started(make_cluster, 2)
     standby, = cluster.standbys()

@@ -90,8 +90,8 @@ def _unpack(its: list[copies.Copy], folder: Path, beat: Callable[[], None]) -> c
 
 
 @contextlib.contextmanager
-def _unpacked(own: Settings, its: list[copies.Copy], parent: Path, progress: Progress) -> Iterator[dict[str, Reviving]]:
-    """By the name of each database."""
+def _unpacked(own: Settings, its: list[copies.Copy], parent: Path, progress: Progress) -> Iterator[tuple[dict[str, Reviving], list[str]]]:
+    """The databases by their names, and a sentence for each one that the dump lacks."""
     progress.say(f"Reading the dump of {utc(its[0].time)} into a scratch folder in {parent}")
     progress.doing = lambda: "reading the dump"
     scratch.require_room_for(own, parent, 2 * its[0].size)
@@ -102,7 +102,7 @@ def _unpacked(own: Settings, its: list[copies.Copy], parent: Path, progress: Pro
         if not major:
             raise Failed(f"that dump needs PostgreSQL {found.major}, which this image lacks")
         progress.doing = lambda: "loading the dump into a scratch server"
-        yield {each.name: Reviving(major, folder, each, beat) for each in found.databases}
+        yield {each.name: Reviving(major, folder, each, beat) for each in found.databases}, found.gaps()
 
 
 def _print_archive(dump: Reviving, choice: Choice, progress: Progress) -> None:
@@ -128,7 +128,10 @@ def extract(own: Settings, request: Request) -> None:
     progress = Progress()
     its = _choose(backups.begin(own, request), progress)
     refused = []
-    with backups.advising(NoRoom), _unpacked(own, its, request.parent, progress) as dumps:
+    with backups.advising(NoRoom), _unpacked(own, its, request.parent, progress) as (dumps, gaps):
+        if gaps and request.database not in dumps:  # a guess might fall on the wrong database
+            raise Failed(f"the dump of {utc(its[0].time)} is not whole. {' '.join(gaps)} "
+                         "Name one that it has with --database, or choose an earlier dump with --at")
         choice = backups.choose(own, request, list(dumps), lambda name: [Table(*row) for row in dumps[name].database.tables])
         dump = dumps[choice.database]
         if dump.database.doubtful:
@@ -160,7 +163,8 @@ def check_restore(own: Settings) -> None:
     its = _choose(math.inf, progress)
     flaws: list[str] = []
     others: list[str] = []
-    with _unpacked(own, its, HOME, progress) as dumps:
+    with _unpacked(own, its, HOME, progress) as (dumps, gaps):
+        flaws += gaps
         for name, dump in dumps.items():
             scratch.require_room_for(own, HOME, dump.database.size)
             flaws += [dump.database.doubts()] * bool(dump.database.doubtful)

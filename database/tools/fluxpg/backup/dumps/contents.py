@@ -44,9 +44,18 @@ class Database(NamedTuple):
 class Contents(NamedTuple):
     major: int
     databases: list[Database]
+    missing: dict[str, str]  # the databases that could not be dumped, with their errors
 
     def text(self) -> str:
-        return json.dumps({"format": FORMAT, "major": self.major, "databases": [each._asdict() for each in self.databases]})
+        databases = [each._asdict() for each in self.databases]
+        return json.dumps({"format": FORMAT, "major": self.major, "databases": databases, "missing": self.missing})
+
+    def gaps(self) -> list[str]:
+        return [f"It lacks the database {printable(name)}, which could not be dumped: {error.rstrip('.')}."
+                for name, error in self.missing.items()]
+
+    def flaws(self) -> list[str]:
+        return self.gaps() + [each.doubts() for each in self.databases if each.doubtful]
 
 
 def _if_readable(session: Session, read: Callable[[], list[Any]]) -> list[Any]:
@@ -74,5 +83,5 @@ def read(archive: zipfile.ZipFile) -> Contents:
     given = json.loads(archive.read(LIST))
     if given["format"] != FORMAT:
         raise Failed("a newer release has made that dump, so use that release")
-    return Contents(given["major"], [Database(**{name: each[name] for name in Database._fields if name in each})
-                                     for each in given["databases"]])
+    databases = [Database(**{name: each[name] for name in Database._fields if name in each}) for each in given["databases"]]
+    return Contents(given["major"], databases, given.get("missing", {}))

@@ -41,6 +41,7 @@ class _Making:
         self.out = out
         self.archive = zipfile.ZipFile(cast(BinaryIO, out), "w")
         self.last_snapshot = 0.0
+        self.missing: dict[str, str] = {}
 
     def _store(self, file: str, database: str, words: list[str], has_begun: Callable[[], None] = lambda: None) -> None:
         program = majors.programs(self.watch.session.major) / words[0]
@@ -95,7 +96,7 @@ class _Making:
             self.out.truncate()
 
     def database(self, number: str) -> contents.Database | None:
-        """None if it has been dropped. Migrations can fail an attempt in many ways, so each failure of the database is tried again."""
+        """None if it has been dropped, or is given up. Migrations can fail an attempt in many ways, so each failure is tried again."""
         file = f"{number}.dump"
         attempt = 0
         while name := self.live.databases().get(number):
@@ -105,28 +106,31 @@ class _Making:
             except (conflicts.Interrupted, shelf.OutOfRoom):
                 raise
             except Failed as error:
-                if attempt == len(RESTS):
-                    raise Failed(f"the database {printable(name)} could not be dumped in {attempt + 1} attempts: {error}") from None
+                reason = str(error)
             # A session that waits for a lock, or that computes, would notice only later that its pg_dump has ended.
             self.watch.session.rows("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = %s "
                                     "AND usename = current_user", conflicts.NAME)
             self._take_back(file)
+            if attempt == len(RESTS):
+                self.missing[name] = reason  # the other databases must not go without a dump
+                break
             self.watch.sleep(RESTS[attempt])
             attempt += 1
         return None
 
-    def write(self) -> list[contents.Database]:
+    def write(self) -> contents.Contents:
         try:
             databases = list(filter(None, map(self.database, self.live.databases())))
+            made = contents.Contents(self.watch.session.major, databases, self.missing)
             self.watch.backlog = None
             self._store(contents.ROLES, "postgres", ["pg_dumpall", "--roles-only"])
-            self.archive.writestr(contents.LIST, contents.Contents(self.watch.session.major, databases).text(), zipfile.ZIP_DEFLATED)
+            self.archive.writestr(contents.LIST, made.text(), zipfile.ZIP_DEFLATED)
         except BaseException:
             with contextlib.suppress(Failed, OSError, ValueError):  # only the first error counts
                 self.archive.close()
             raise
         self.archive.close()
-        return databases
+        return made
 
 
 def _catch_up(watch: conflicts.Watch) -> None:
@@ -146,21 +150,21 @@ def _catch_up(watch: conflicts.Watch) -> None:
         watch.sleep(0.1)
 
 
-def _write(live: postgres.Server, watch: conflicts.Watch) -> tuple[int, int, list[contents.Database]]:
+def _write(live: postgres.Server, watch: conflicts.Watch) -> tuple[int, int, contents.Contents]:
     """Returns its time and its size, too. On a tight disk, the first run only proves that older dumps do not go in vain."""
     for _ in range(RUNS):
         with shelf.unfinished() as out:
             making = _Making(live, watch, out)
-            databases = making.write()
+            made = making.write()
             size = out.tell()
             note = copies.require_intact(Path(out.file.name)) if out.is_stored else None
-            shelf.make_way(size, math.inf, is_bad=any(each.doubtful for each in databases))
+            shelf.make_way(size, math.inf, is_bad=bool(made.flaws()))
             if note:
                 # So the dump has nothing that is later than its time, and all that follows this command is later.
                 moment = math.ceil(making.last_snapshot)
                 time.sleep(min(max(moment - time.time(), 0), 1))
                 out.keep_as(moment, note)
-                return moment, size, databases
+                return moment, size, made
     raise shelf.OutOfRoom("the dump does not fit, because it grows faster than older ones make way")
 
 
@@ -173,8 +177,8 @@ def make(own: Settings) -> None:
         watch = conflicts.Watch(session)
         if watch.role != "primary":
             _catch_up(watch)
-        moment, size, databases = _write(live, watch)
-    if doubts := [each.doubts() for each in databases if each.doubtful]:
-        raise Failed(f"the dump of {utc(moment)} is kept, but it may not be whole. {' '.join(doubts)}")
-    print(f"The dump of {utc(moment)} has the roles and {counted(len(databases), 'database')}: {amount(size)} in "
+        moment, size, made = _write(live, watch)
+    if flaws := made.flaws():
+        raise Failed(f"the dump of {utc(moment)} is kept, but it may not be whole. {' '.join(flaws)}")
+    print(f"The dump of {utc(moment)} has the roles and {counted(len(made.databases), 'database')}: {amount(size)} in "
           f"{span(time.monotonic() - begun)}.")

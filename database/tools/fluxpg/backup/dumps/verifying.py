@@ -31,11 +31,11 @@ def examine(file: Path | BinaryIO) -> Note:
     now = int(time.time())
     with contextlib.suppress(*DAMAGE), zipfile.ZipFile(file) as archive:
         if not archive.testzip():
-            databases = []
+            found = contents.Contents(0, [], {})
             with contextlib.suppress(Failed):  # that of a newer release is kept and copied all the same
-                databases = contents.read(archive).databases
-            if {contents.ROLES, *(each.file for each in databases)} <= set(archive.namelist()):
-                return Note(now, flaw=" ".join(each.doubts() for each in databases if each.doubtful))
+                found = contents.read(archive)
+            if {contents.ROLES, *(each.file for each in found.databases)} <= set(archive.namelist()):
+                return Note(now, flaw=" ".join(found.flaws()))
     return Note(now, is_damaged=True)
 
 
