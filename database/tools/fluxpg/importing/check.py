@@ -9,7 +9,8 @@ from ..common import majors
 from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, importing, incomplete, publisher, samples, source
-from .arguments import ON, Address, address, initdb_options
+from .arguments import ON, Address, initdb_options
+from .encryption import source_address
 from .errors import first_error, megabytes, some
 from .node import open_source
 from .roles import is_md5_of, is_reserved
@@ -50,7 +51,7 @@ def _of_passwords(session: Session, request: importing.Request) -> list[str]:
 
 
 def check(url: str, follows: bool) -> int:
-    request, major = _request(address(url)), majors.for_new_cluster()
+    request, major = _request(source_address(url)), majors.for_new_cluster()
     with open_source(request.address) as session:
         found, notes = source.examine(session), []
         print(f"{request.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} "

@@ -28,7 +28,7 @@ from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
 from . import check, comparison, finish, following, incomplete, leftovers, opening, publisher, record, setback
-from .arguments import address
+from .encryption import source_address
 from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Progress, Record
@@ -47,7 +47,7 @@ def _require_unchanged_source(node: Node, imported: Record) -> None:
     if not node.variables.get("import_from"):
         raise Failed(f"{unknown} IMPORT_FROM is not set")
     try:
-        source = address(node.variables["import_from"])
+        source = source_address(node.variables["import_from"])
         # Another server may have the same snapshot by chance.
         change = comparison.later_writes(source, imported.baseline | ({} if source.place == imported.place else {"snapshot": None}))
     except Failed as error:
@@ -148,7 +148,7 @@ def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
 
 def remove_leftovers(url: str) -> None:
     """Without APP_NAME, those of any cluster, unless it is connected."""
-    with open_source(address(url)) as origin:
+    with open_source(source_address(url)) as origin:
         app = os.environ.get("APP_NAME")
         if origin.value("SELECT true FROM pg_stat_activity WHERE application_name = 'fluxpg-import' AND state <> 'idle' "
                         "AND datname = current_database() AND pid <> pg_backend_pid()"):
@@ -165,7 +165,7 @@ def cancel_copy(node: Node) -> None:
         raise Failed("There is no import to cancel")
     node.cancel_copy()
     print("The import is cancelled. The cluster stays without a database until you change IMPORT_FROM or IMPORT_FOLLOW.", flush=True)
-    with open_source(address(node.variables["import_from"])) as origin:
+    with open_source(source_address(node.variables["import_from"])) as origin:
         own, end = publisher.prefix(origin, node.app), time.monotonic() + COPY_ENDS_WITHIN
         while not publisher.take_turn(origin, own) and time.monotonic() < end:  # the copy may be just about to make its slot
             leftovers.remove(origin, own)

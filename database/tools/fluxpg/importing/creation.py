@@ -19,7 +19,8 @@ from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..contract import CREATION_REPORT
 from . import following, importing, leftovers, record, setback
-from .arguments import InitdbOptions, address, initdb_options
+from .arguments import InitdbOptions, initdb_options
+from .encryption import source_address
 from .errors import first_error
 from .node import Node, conninfo
 from .server import Server
@@ -52,13 +53,13 @@ def keep_locale_settings(data: Path) -> None:
 def undo_earlier_attempts(node: Node) -> None:
     """While no attempt runs, a slot would keep the source's WAL for nothing."""
     with contextlib.suppress(Failed):
-        leftovers.Journal(node.app).try_to_undo(address(node.variables["import_from"]))
+        leftovers.Journal(node.app).try_to_undo(source_address(node.variables["import_from"]))
 
 
 def import_database(server: Server, node: Node, options: InitdbOptions, reporter: Reporter) -> None:
     if node.variables["fault"]:
         raise Failed(node.variables["fault"])
-    request = importing.Request(address(node.variables["import_from"]), node.app, node.user,
+    request = importing.Request(source_address(node.variables["import_from"]), node.app, node.user,
                                 node.variables["database"] or node.variables["user"], node.variables.get("follow") == "on",
                                 options.chosen, options.words, node.parameters())
 

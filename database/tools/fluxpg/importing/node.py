@@ -11,6 +11,7 @@ from ..common.errors import Failed
 from ..common.session import Session
 from . import pool, record
 from .arguments import Address, address
+from .encryption import ADVICE, NO_TLS, source_address
 from .errors import first_error
 
 # With these, both sides print a value alike. Compiling would take longer than most of our queries.
@@ -29,7 +30,8 @@ def open_source(address: Address) -> Session:
         pool.require_own_sessions(address)
         return prepared(Session(address.url, password=address.password))
     except psycopg2.Error as error:
-        raise Failed(f"{address.place} cannot be read: {first_error(str(error))}") from None
+        advice = f". {ADVICE}" if NO_TLS in str(error) else ""
+        raise Failed(f"{address.place} cannot be read: {first_error(str(error))}{advice}") from None
 
 
 def conninfo(origin: Address) -> str:
@@ -63,7 +65,7 @@ class Node:
     def source(self, target: Session) -> Address:
         """The subscription remembers it if IMPORT_FROM was removed."""
         if self.variables.get("import_from"):
-            return address(self.variables["import_from"])
+            return source_address(self.variables["import_from"])
         text = target.value("SELECT subconninfo FROM pg_subscription WHERE subname = %s", record.SUBSCRIPTION)
         stored = psycopg2.extensions.parse_dsn(text or "")
         if not stored:
