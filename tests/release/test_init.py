@@ -146,7 +146,7 @@ def old_app(*clients, own=(), **fields):
               "containerPorts": [5433, 5432], "ports": [15433, 15432],
               "environmentParameters": [f"POSTGRES_SUPERUSER_PASSWORD={OLD_PASSWORD}", "SSL_ENABLED=true", *own], **fields}
     others = [{"name": f"web{n}", "repotag": "example.com/web:1", "environmentParameters": each} for n, each in enumerate(clients)]
-    return {"version": 8, "name": "Shop", "compose": [*others, server]}
+    return {"version": 8, "name": "Shop", "compose": [*others, server], "enterprise": "c2VhbGVk"}
 
 
 class InitFromOldApp(unittest.TestCase):
@@ -225,6 +225,12 @@ class InitFromOldApp(unittest.TestCase):
             self.assertIn("//postgres:Xq7@", env["IMPORT_FROM"])
             self.assertRegex(said, f"The role {user} gets a NEW password, because .* weak.* the value of {variable}")
 
+    def test_public_password_is_replaced(self):
+        for user, variable in (("postgres", "POSTGRES_SUPERUSER_PASSWORD"), ("web", "POSTGRES_PASSWORD")):
+            env, said = self.made({**old_app([f"URL=postgres://{user}:{OWN_PASSWORD}@pgcluster:5433/shop"]), "enterprise": ""})
+            self.assertRegex(env[variable], "^[0-9a-f]{48}$")
+            self.assertRegex(said, f"The role {user} gets a NEW password, because the old one is public.* the value of {variable}")
+
     def test_messages_follow_what_was_set(self):
         env, said = self.made(old_app(N8N), "--set", f"POSTGRES_SUPERUSER_PASSWORD={OWN_PASSWORD}", "POSTGRES_DB=flows")
         self.assertIn("/n8n?", env["IMPORT_FROM"])
@@ -254,7 +260,7 @@ class InitFromOldApp(unittest.TestCase):
         app = old_app(N8N, containerPorts=["5432"], ports=["15432"], repotag="example.com:5000/copy/flux-pg-cluster")
         expected = self.made(old_app(N8N))[0]["IMPORT_FROM"]
         path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "old app.json"
-        for content in (app, {"status": "success", "data": app}, {**app, "enterprise": "c2VhbGVk"}):
+        for content in (app, {"status": "success", "data": app}, {**app, "enterprise": ""}):
             text = json.dumps(content, indent=2, ensure_ascii=False).replace("\n", "\r\n")
             for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
                 path.write_bytes(("\ufeff" + text).encode(encoding))

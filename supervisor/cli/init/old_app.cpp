@@ -122,9 +122,10 @@ bool runs_image_of_flux(const nlohmann::json& component) {
 
 Expected<OldApp, std::string> specified_app(const nlohmann::json& specification) {
   const nlohmann::json& compose = specified(specification, "compose");
+  const nlohmann::json& enterprise = specified(specification, "enterprise");
+  const bool is_enterprise = enterprise == true || !specified_text(enterprise).empty();
   if (!compose.is_array() || compose.empty()) {
-    const nlohmann::json& enterprise = specified(specification, "enterprise");
-    if (enterprise == true || !specified_text(enterprise).empty()) {
+    if (is_enterprise) {
       return unexpected(
           std::string("This specification of an Enterprise app is encrypted: log in to Flux as the "
                       "app's owner, and save "
@@ -145,6 +146,7 @@ Expected<OldApp, std::string> specified_app(const nlohmann::json& specification)
                     "from the file of --from."));
   OldApp app;
   app.name = specified_text(specified(specification, "name"));
+  app.is_public = !is_enterprise;
   for (const nlohmann::json& each : compose) {
     OldComponent& component = runs_image_of_flux(each) ? app.server : app.clients.emplace_back();
     component = specified_component(each);

@@ -24,6 +24,7 @@ struct OldApp {
   std::string name;
   OldComponent server;  // it has the image flux-pg-cluster
   std::vector<OldComponent> clients;
+  bool is_public = true;  // without Enterprise, the Flux API shows all its variables
 };
 
 // The path "-" is standard input. The file has the bare specification, or the answer of the Flux

@@ -150,7 +150,7 @@ Expected<OldSource, std::string> find_old_source(const Request& request) {
     return unexpected(std::string(
         "The name of a database has 1 to 63 bytes, and is no URL: give it as --database NAME."));
 
-  OldSource source{app->server, *database, "", logins, {}};
+  OldSource source{app->server, *database, "", logins, {}, app->is_public};
   std::erase_if(source.logins, [&](const OldLogin& login) {
     return !login.database.empty() && login.database != source.database;
   });
@@ -158,8 +158,8 @@ Expected<OldSource, std::string> find_old_source(const Request& request) {
   const bool has_tls = daemon::spelling::flag(source.server.value("SSL_ENABLED")).value_or(false);
   if (!has_tls)
     source.notes.emplace_back(
-        "The old server does not have SSL_ENABLED=true, so the data crosses the Internet "
-        "unencrypted.");
+        "The old server does not have SSL_ENABLED=true, so the import refuses it. To send "
+        "the data across the Internet unencrypted, add &sslmode=disable to IMPORT_FROM.");
   source.url = url_of_old_database(source, *hosts, *port, has_tls);
   return source;
 }

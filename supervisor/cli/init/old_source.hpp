@@ -16,6 +16,7 @@ struct OldSource {
   std::string url;                 // for IMPORT_FROM
   std::vector<OldLogin> logins;    // those that may use this database
   std::vector<std::string> notes;  // sentences about the choice, and about what stays behind
+  bool is_public = true;           // anyone can read the old passwords
 };
 
 // Never guesses: an import of the wrong database succeeds, and its user then ends the app that has

@@ -11,15 +11,17 @@ namespace fluxpg::init {
 
 namespace {
 
-// False for a password that init would refuse.
-bool may_keep_old_password(const std::string& password) {
+// Empty if the new cluster may use it. Otherwise the rest of "because the old one ...".
+std::string flaw_of_old_password(const OldSource& source, const std::string& password) {
+  if (source.is_public)
+    return "is public, as the old app has no Enterprise";
   const bool is_plain = daemon::spelling::is_utf8(password) &&
                         as_one_line(daemon::spelling::unquoted(password)) == password;
   daemon::Settings trial;
   trial.patroni_manage = true;
   trial.superuser_password = password;
   trial.replication_password = password;
-  return is_plain && daemon::weak_secret(trial).empty();
+  return is_plain && daemon::weak_secret(trial).empty() ? "" : "is weak or has stray characters";
 }
 
 // The import renames such a role.
@@ -50,9 +52,8 @@ std::string advice_on_old_password(const OldSource& source, const OldLogin& logi
       is_superuser && login.password.empty() ? source.server.value(variable) : login.password;
   if (old == (is_superuser ? settings.superuser_password : settings.user_password))
     return role + " keeps its password, which is the value of " + variable + ".";
-  const char* reason = old.empty() || may_keep_old_password(old)
-                           ? ""
-                           : ", because the old one is weak or has stray characters";
+  const std::string flaw = old.empty() ? "" : flaw_of_old_password(source, old);
+  const std::string reason = flaw.empty() ? "" : ", because the old one " + flaw;
   return role + " gets a NEW password" + reason + ". Give your application the value of " +
          variable + ".";
 }
@@ -82,7 +83,7 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(
   const std::string of_superuser = source.server.value("POSTGRES_SUPERUSER_PASSWORD");
   const bool uses_superuser =
       std::ranges::count(source.logins, std::string("postgres"), &OldLogin::user) != 0;
-  if (uses_superuser && may_keep_old_password(of_superuser))
+  if (uses_superuser && flaw_of_old_password(source, of_superuser).empty())
     all.push_back("POSTGRES_SUPERUSER_PASSWORD=" + of_superuser);
 
   if (!is_set("POSTGRES_USER=")) {
@@ -91,7 +92,7 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(
       all.insert(all.end(), {"POSTGRES_USER=", "POSTGRES_PASSWORD="});
     } else {
       all.push_back("POSTGRES_USER=" + login->user);
-      if (may_keep_old_password(login->password))
+      if (flaw_of_old_password(source, login->password).empty())
         all.push_back("POSTGRES_PASSWORD=" + login->password);
     }
   }

@@ -101,7 +101,7 @@ def old_app(source, database, user):
     compose = [{"name": client, "repotag": "example.com/application:1", "environmentParameters": of_client},
                {"name": server, "repotag": "runonflux/flux-pg-cluster:latest", "environmentParameters": of_server,
                 "containerPorts": [5432, 5433], "ports": [source.port, 15433], "cpu": 1, "ram": 1000, "hdd": 10}]
-    return {"version": 8, "name": "old", "compose": compose}, variable
+    return {"version": 8, "name": "old", "compose": compose, "enterprise": "c2VhbGVk"}, variable
 
 
 @pytest.mark.parametrize("database, user, nodes", [("n8n", "postgres", 3), ("appdb", "postgres", 1), ("appdb", "web", 1)])
