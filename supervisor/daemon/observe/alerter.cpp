@@ -113,8 +113,10 @@ std::optional<Gravity> Alerter::news(TimePoint now, const std::vector<Notice>& o
   };
   const bool rested =
       recent_.empty() || now - recent_.back() >= damped(kNextProblem, recent_.size());
-  const bool more = lasting_ == Gravity::kDegraded && rested &&
-                    (has_untold(own_) || std::ranges::any_of(others, has_untold));
+  // Without a majority, all other problems follow from that one.
+  const bool takes_more = lasting_ == Gravity::kDegraded || lasting_ == Gravity::kUnwritable;
+  const bool more =
+      takes_more && rested && (has_untold(own_) || std::ranges::any_of(others, has_untold));
   return more ? std::optional(lasting_) : std::nullopt;
 }
 

@@ -21,6 +21,7 @@ class Alerts : public testing::TestWithParam<unsigned> {
     std::optional<Alerter> alerter;
     int side = 0;  // of a partition
     std::string problem;
+    bool is_writable = true;
     Delivery answer;
     int attempts = 0;
     TimePoint looks_at{};
@@ -41,6 +42,7 @@ class Alerts : public testing::TestWithParam<unsigned> {
   bool together(std::size_t a, std::size_t b) const { return hosts_[a].alerter && hosts_[b].alerter && hosts_[a].side == hosts_[b].side; }
   supervisor::NodeStatus status_of(std::size_t i) const {
     auto status = healthy_status(i);
+    if (!hosts_[i].is_writable) status.writable = false;
     if (!hosts_[i].problem.empty()) add_problem(status, hosts_[i].problem);
     for (std::size_t other = 0; other < 3; ++other) {
       if (together(i, other)) continue;
@@ -214,6 +216,18 @@ TEST_P(Alerts, SecondProblemIsToldLater) {
   pass(minutes(10));
   EXPECT_EQ(kinds_.size(), 2U);
   EXPECT_THAT(last_.lines.at(1), HasSubstr("backup"));
+}
+
+TEST_P(Alerts, FailureOfALongRestoreIsTold) {
+  for (Host& host : hosts_) {
+    host.is_writable = false;
+    host.problem = "it restores";
+  }
+  pass(minutes(20));
+  hosts_[0].problem = "the restore failed";
+  pass(minutes(20));
+  EXPECT_EQ(kinds_.size(), 2U);
+  EXPECT_THAT(last_.lines, testing::Contains(HasSubstr("the restore failed")));
 }
 
 TEST_P(Alerts, FlappingIsToldWithoutAStorm) {
