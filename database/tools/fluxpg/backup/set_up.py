@@ -75,13 +75,18 @@ def pgbackrest_conf(options, path):
         key_from = "CLUSTER_SECRET" if os.environ.get("CLUSTER_SECRET") else "POSTGRES_REPLICATION_PASSWORD"
         repository["cipher-pass"] = lasting_key(repository, cipher_pass(path)) if path == f"/{app()}" else cipher_pass(path)
     lines = [KEY_FROM + key_from, "[global]", *(f"repo1-{name}={value}" for name, value in repository.items())]
+    # A file that is stored in blocks costs two requests. Smaller ones are read together, with one request for each bundle.
+    if "block-size-map" not in repository:
+        lines += [f"repo1-block-size-map={size}={block}" for size, block in
+                  (("2MiB", "8KiB"), ("11MiB", "16KiB"), ("43MiB", "24KiB"), ("96MiB", "32KiB"), ("228MiB", "48KiB"), ("448MiB", "64KiB"),
+                   ("740MiB", "80KiB"))]
     lines += ["compress-type=zst", "start-fast=y", "log-level-console=warn", "log-timestamp=n",
               "io-timeout=10",  # it is tried three times
               # PostgreSQL's end, and a former primary that returns, wait so long for each segment while the store is away.
               "[global:archive-push]", "archive-async=y", "archive-timeout=10", "process-max=2",
               "[global:backup]", "expire-auto=n",  # see expiry.py
               f"exclude={contract.UNFINISHED}",
-              "[global:restore]", f"process-max={os.cpu_count()}",
+              "[global:restore]", f"process-max={max(os.cpu_count() or 1, 8)}",  # they mostly wait for the network and the disk
               "[main]", f"pg1-path={DATA}", f"pg1-port={settings()['ports']['postgres']}"]
     return "\n".join(lines) + "\n"
 
