@@ -74,7 +74,7 @@ services:
       dockerfile: docker/Dockerfile
       args: {PG_MAJOR: "${PG_MAJOR:-17}", PG_MAJORS: "${PG_MAJORS:-}", EXTRA_PACKAGES: "${EXTRA_PACKAGES:-}",
              # Unlike docker/up, Compose cannot build again if our patches do not fit a newer version.
-             TESTED_SOURCES: "patroni,pgbouncer,supervisor,${TESTED_SOURCES:-}"}
+             TESTED_SOURCES: "patroni,pgbackrest,pgbouncer,supervisor,${TESTED_SOURCES:-}"}
     labels: *labels
     user: nobody
     restart: unless-stopped

@@ -29,6 +29,15 @@ ARG PGBOUNCER_SOURCE=
 RUN if [ "$PGBOUNCER_SOURCE" = tested ]; then TESTED_SOURCES=pgbouncer; fi \
     && TESTED_SOURCES=$TESTED_SOURCES /usr/local/src/database/pool/build
 
+FROM tools AS backups
+# The list of unused files would also leave out a file of Python.
+RUN rm /etc/dpkg/dpkg.cfg.d/unused \
+    && add-packages meson libbz2-dev liblz4-dev libssh2-1-dev libxml2-dev libzstd-dev zlib1g-dev libyaml-dev
+COPY docker/sources /usr/local/src/sources/
+COPY database/pgbackrest /usr/local/src/database/pgbackrest/
+ARG TESTED_SOURCES
+RUN /usr/local/src/database/pgbackrest/build
+
 FROM tools AS build
 COPY CMakeLists.txt ./
 COPY docker/commit docker/flux-app.json docker/
@@ -125,6 +134,9 @@ COPY --from=sources /usr/local/share/fluxpg /usr/local/share/fluxpg/
 COPY --from=pool /usr/local/share/fluxpg /usr/local/share/fluxpg/
 COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
 COPY --from=pool /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
+# Debian's package has brought the libraries and the folders.
+COPY --from=backups /usr/local/share/fluxpg /usr/local/share/fluxpg/
+COPY --from=backups /pgbackrest/build/src/pgbackrest /usr/bin/
 # The owner of a database may create pgvector in it, as each restore of its dump does.
 RUN sed -i -e '$a trusted = true' -e '/^trusted/d' /usr/share/postgresql/*/extension/vector.control
 COPY --from=module /image/ /
@@ -151,7 +163,7 @@ RUN fluxpg-versions --lacking > /usr/local/share/fluxpg/missing-fixes
 FROM database
 COPY --from=build /programs/ /usr/local/bin/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
-RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
+RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version && pgbackrest version \
     && ls /usr/lib/postgresql/*/bin/postgres-with-module /usr/lib/postgresql/*/bin/psql | xargs -I {} env LD_BIND_NOW=1 {} --version
 ARG PG_MAJOR
 ENV PG_MAJOR=${PG_MAJOR}
