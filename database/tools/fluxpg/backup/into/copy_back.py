@@ -19,7 +19,7 @@ from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import NO_TIMEOUTS, Settings
-from . import large_objects, matching, triggers
+from . import large_objects, matching, partitions, triggers
 from .matching import Shape
 
 # Values must be printed exactly. All other settings are those of the database, because its triggers and constraints rely on them.
@@ -63,7 +63,8 @@ def command(live: Server, new: str, old: str, tables: list[str]) -> tuple[str, l
 class Table:
     """The earlier rows of one table, in a temporary table of the live database."""
 
-    def __init__(self, number: int, earlier: Shape, present: Shape) -> None:
+    def __init__(self, number: int, earlier: Shape, present: Shape, condition: str = "") -> None:
+        self.condition = condition  # if only some of the earlier rows belong to this table
         self.earlier, self.present, self.staged = earlier, present, f"pg_temp.fluxpg_earlier_{number}"
         self.lost = f"pg_temp.fluxpg_missing_{number}"
         self.count = 0  # of those
@@ -83,6 +84,8 @@ class Table:
             sent = thread.submit(send)
             target.connection.cursor().copy_expert(f"COPY {self.staged} FROM STDIN", pipe)
             sent.result()  # for the receiver, a sender that fails looks like the end of the rows
+        if self.condition:
+            target.rows(f"DELETE FROM {self.staged} WHERE NOT ({self.condition})")
         target.rows(f"ANALYZE {self.staged}")
 
     def _unequal(self, columns: str) -> str:
@@ -205,12 +208,22 @@ class Copy:
             earlier, present = matching.shape(self.source, name), matching.shape(self.target, name)
             if earlier and present:
                 differences += matching.differences(earlier, present, self.new, self.old)
-                tables.append(Table(number, earlier, present))
+                tables.append(self._table(number, earlier, present))
             else:
                 differences.append(f"the table {printable(name)} is only in {self.new}")
         if differences:
             raise Failed(f"{'; '.join(differences)}. Change {self.new} until it matches, and run the command again")
         return tables
+
+    def _table(self, number: int, earlier: Shape, present: Shape) -> Table:
+        """The earlier rows of a partition may be in its siblings. Only the live database can tell which they are."""
+        ancestor = partitions.reshuffled_ancestor(self.source, earlier.name)
+        if not ancestor:
+            return Table(number, earlier, present)
+        if partitions.reshuffled_ancestor(self.target, present.name) != ancestor:
+            raise Failed(printable(f"{present.name} is no longer a partition of {ancestor} in {self.old}, so its earlier rows cannot be "
+                                   "told from those of the other partitions. Attach it again, or use extract without --into"))
+        return Table(number, earlier._replace(own_rows=ancestor), present, partitions.condition(self.target, present.name))
 
     def _settle_large_objects(self, tables: list[Table], may_copy: bool) -> list[str]:
         named = {number for table in tables for number in large_objects.referred_to(self.target, table.missing(), table.columns)}

@@ -1,4 +1,5 @@
 """Builds the new database under a temporary name. It gets its real name only when it is complete."""
+import collections
 import contextlib
 import re
 import secrets
@@ -20,7 +21,7 @@ from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import DATA, Settings
-from . import pruning
+from . import partitions, pruning
 from .room import Room
 
 Result = TypeVar("Result")
@@ -30,7 +31,7 @@ LONGEST_NAME = 63  # bytes. PostgreSQL would cut a longer one
 SMALLEST = 32 << 20  # an empty database with its WAL
 # A subscription would take the changes away from the one that still runs.
 LEFT_OUT = ["--no-subscriptions", "--no-tablespaces"]
-DUMP = ["--format=custom", "--compress=0", *LEFT_OUT]
+DUMP = ["--format=custom", "--compress=0", partitions.VIA_ROOT, *LEFT_OUT]
 # The name records whose they are. A CREATE DATABASE of a killed run may still be under way.
 LEFT_BEHIND = ("SELECT name FROM (SELECT datname::text FROM pg_database UNION SELECT application_name FROM pg_stat_activity) found (name) "
                "WHERE name ~ %s")
@@ -85,6 +86,14 @@ def _counts(session: Session) -> dict[str, int]:
             for table in (*session.column(catalog.TABLES), "pg_largeobject_metadata")}
 
 
+def _by_whole_table(session: Session, counts: dict[str, int]) -> dict[str, int]:
+    """A row may have gone into another partition."""
+    sums: dict[str, int] = collections.Counter()
+    for name, count in counts.items():
+        sums[partitions.whole_table(session, name)] += count
+    return sums
+
+
 class Loading:
     def __init__(self, scratch: Server, major: int, name: str, beat: Callable[[], None]) -> None:
         self.scratch, self.live, self.name, self.beat = scratch, postgres.primary(scratch.own), name, beat
@@ -120,6 +129,10 @@ class Loading:
             remarks.append(f"These are left out: {some(lacking)}.")
         if tables:
             pruning.keep_only(source, tables)
+        for table in tables:
+            if ancestor := partitions.reshuffled_ancestor(source, table):
+                remarks.append(printable(f"In {self.name}, the rows of {table} may be in any partition of {ancestor}. copy-back finds "
+                                         "them there, but a pg_dump of that one partition would have other rows."))
         if gone := pruning.replace_roles(source, self.live.values("SELECT rolname FROM pg_roles")):
             remarks.append("These roles no longer exist, so their grants are left out, and the database's owner has their objects: "
                            f"{some(gone)}.")
@@ -152,7 +165,8 @@ class Loading:
         left_out = [each.table for each in self.refused if each.table]
         for name in source.column("SELECT name FROM unnest(%s::text[]) name WHERE name::regclass = ANY (%s::oid[])", list(there), left_out):
             del there[name]
-        if unequal := [f"{name} has {here.get(name, 'none')} of {count} rows" for name, count in there.items() if here.get(name) != count]:
+        had, has = _by_whole_table(source, there), _by_whole_table(target, here)
+        if unequal := [f"{name} has {has.get(name, 'none')} of {count} rows" for name, count in had.items() if has.get(name) != count]:
             raise self._failure(f"it differs from the restored database: {some(unequal)}")
         objects = there.pop("pg_largeobject_metadata")
         return (f"{self.name} has {counted(len(there), 'table')} with {counted(sum(there.values()), 'row')}, and "
