@@ -51,7 +51,7 @@ class Bucket:
         self.host = f"{cluster.subnet}.{STORE}"
         self.url = f"s3://{key}:{secret}@{self.host}/backups?uri-style=path&storage-verify-tls=n"
         image = server_image("s3", f"{INSTALL} python3-moto python3-flask python3-flask-cors openssl haproxy")
-        program = pathlib.Path(__file__).with_name("bucket_server.py")
+        program = pathlib.Path(__file__).parent / "backups/bucket_server.py"
         self.container = cluster.run_beside(STORE, *with_certificate(f"{MOTO} {key} {secret}"), image=image,
                                             args=[f"--volume={program}:/bucket_server.py:ro"])
         wait_until("the bucket is made", lambda: self.names() == [])
@@ -60,8 +60,9 @@ class Bucket:
         return json.loads(run("curl", "-fsSk", "--noproxy", "*", "-HContent-Type: application/json", "-d", json.dumps(given),
                               f"https://{self.host}/_test/{verb}").stdout)
 
-    def keep_versions(self):
-        self._control("version")
+    def keep_versions(self, folders_are_objects=False):
+        """A versioned bucket of SeaweedFS says of each folder that it is an object. Both servers go on listing emptied folders."""
+        self._control("version", folders_are_objects=folders_are_objects)
 
     def behave(self, delay=0, every=0, answer=429, only=""):
         """Each request takes `delay` seconds longer. One of `every` whose "METHOD /address" matches `only` gets that `answer`.

@@ -146,7 +146,7 @@ def check_restore(own: Settings) -> None:
     except Failed:
         replayed = ""
     try:
-        outcome, pages = restore_test.try_restore(own)
+        outcome, pages = restore_test.try_restore(own, lambda: None, lambda error: _remark(f"Waiting, because {error}"))
     except BadBackup as error:
         restore_test.record(own, error)
         raise

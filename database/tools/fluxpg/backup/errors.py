@@ -30,5 +30,17 @@ class Superseded(Failed):
     """The cluster has gone on with another database, as after an upgrade."""
 
 
-class Undecodable(Failed):
+class Unavailable(Failed):
+    """The store has not delivered: it is busy, away or cut off. That says nothing about its files."""
+
+    @classmethod
+    def because(cls, reason: str) -> "Unavailable":
+        return cls(f"the repository is busy or cannot be reached: {reason}")
+
+
+class Damaged(Failed):
+    """The store has delivered wrong bytes, or says that the file is missing."""
+
+
+class Undecodable(Damaged):
     """The store has delivered the file, but it is damaged or has another key."""

@@ -16,9 +16,9 @@ from ..common.refusals import Defect, Uncomputed
 from ..common.session import identifier
 from ..common.text import counted, printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
-from . import moments, postgres, reach, scratch, store, writer
+from . import moments, patience, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
-from .into import copy_back, loading, search_path
+from .into import copy_back, loading, partitions, search_path
 from .pgbackrest import Stanza
 from .plan import LATEST
 from .postgres import Server
@@ -129,6 +129,9 @@ class Progress:
         if time.monotonic() - self.told >= min(2 + (self.told - self.begun) / 10, 30):
             self.say(f"{span(time.monotonic() - self.begun)}: {self.doing()}")
 
+    def wait(self, error: Failed) -> None:
+        self.say(f"{span(time.monotonic() - self.begun)}: waiting, because {error}")
+
 
 def _await_wal(stanza: Stanza, moment: float, progress: Progress) -> None:
     """A later commit in the store proves that it has all earlier ones."""
@@ -203,6 +206,15 @@ def _print_columns(server: Server, major: int, request: Request, choice: Choice,
     print_output([f"{majors.programs(major)}/psql", "-X", f"--command={statement}"], environment, progress)
 
 
+def require_same_rows(server: Server, choice: Choice) -> None:
+    """For a scratch server that was loaded from a dump."""
+    with server.session(choice.database) as session:
+        for table in choice.chosen:
+            if ancestor := partitions.reshuffled_ancestor(session, table.quoted()):
+                raise Failed(f"a dump does not keep the rows of {printable(ancestor)} in their partitions, so {table} would have other "
+                             f"rows than it had. Give {printable(ancestor)} to --table, or add --into")
+
+
 def write(server: Server, major: int, request: Request, choice: Choice, progress: Progress, beat: Callable[[], None]) -> list[Defect]:
     progress.doing = lambda: f"loading {request.into}" if request.into else "writing the dump"
     part = some(list(map(str, choice.chosen))) + " of " if choice.chosen else ""
@@ -217,6 +229,7 @@ def write(server: Server, major: int, request: Request, choice: Choice, progress
         return []
     with server.session(choice.database) as session:
         options = [own_encoding(session), *(f"--table-and-children={table}" for table in choice.quoted())]
+        options += partitions.dump_options(session, choice.quoted())
         sets_path = search_path.statement(session, [table[:2] for table in choice.chosen]) if choice.chosen else b""
     command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
     print_output(command, server.environment(choice.database), progress, sets_path)
@@ -242,13 +255,17 @@ def extract(own: Settings, conf: str, request: Request) -> None:
     moment = begin(own, request)
     is_recent = time.time() < moment + reach.ON_ITS_WAY < LATEST
     progress = Progress()
-    source = reach.find(own, conf, moment)
+
+    def find() -> reach.Source:
+        return patience.outlast(lambda: reach.find(own, conf, moment), progress.wait)
+
+    source = find()
     advice = "Name a larger disk with --scratch, or use a container on another machine"
     with advising(NoRoom, advice):
         scratch.require_room(own, request.parent, source.way)
     if moment != LATEST:
-        _await_wal(source.stanza, moment, progress)
-    source = reach.find(own, conf, moment) if is_recent else source
+        patience.outlast(lambda: _await_wal(source.stanza, moment, progress), progress.wait)
+    source = find() if is_recent else source
     progress.say(f"Restoring {request.at if moment == LATEST else utc(moment)} into a scratch folder in {request.parent}")
     with advising(scratch.OutOfRoom, advice), scratch.recovery(own, source.stanza, request.parent, progress.beat) as recovery:
         progress.doing = lambda: recovery.doing()

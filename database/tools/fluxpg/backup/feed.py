@@ -11,16 +11,16 @@ from pathlib import Path
 
 from ..common.wal import SEGMENT_NAME, Segment
 from . import pgbackrest
+from .errors import Failed, Unavailable
 
 AHEAD = 8  # segments
-AT_ONCE = 4
 
 
 class Feed:
     def __init__(self, scratch: Path, stanza: pgbackrest.Stanza, data: Path, segments: tuple[Segment, ...]) -> None:
         self.scratch, self.stanza, self.segments = scratch, stanza, segments
         self.get = ["--no-archive-async", f"--pg1-path={data}", "archive-get"]
-        self.threads = ThreadPoolExecutor(AT_ONCE)
+        self.threads = ThreadPoolExecutor(AHEAD)  # they mostly wait for the network
         self.ordered = self.position = 0  # indices of the last segment that is fetched ahead, and of the last one asked for
         (scratch / "planned").write_text("".join(f"{segment}\n" for segment in segments))
         self.asked = (scratch / "asked").open("w+")
@@ -41,11 +41,15 @@ class Feed:
             self.position = max(self.position, Segment.parse(name).number - self.segments[0].number)
         return self.segments[self.position] if self.position < len(self.segments) else None
 
-    def error(self, segment: Segment) -> str:
-        """Why the store did not deliver it; empty if it did."""
-        file = self.scratch / f"{segment}.error"
-        said = file.read_text(errors="replace") if file.exists() else ""
-        return said and pgbackrest.sentence(said)
+    def require_delivered(self) -> None:
+        """PostgreSQL takes a segment that it does not get for the end of the WAL, or for a backup that does not start."""
+        for file in sorted(self.scratch.glob("*.error")):
+            kind, _, reason = file.read_text(errors="replace").strip().partition("\n")
+            if kind == Unavailable.__name__:
+                raise Unavailable(reason)
+            if kind:
+                raise Failed(f"the archive could not be read to its end: {pgbackrest.sentence(reason or kind)}. "
+                             f"If WAL file {file.stem} is damaged, move it out of the repository")
 
     def read_ahead(self) -> None:
         if not (current := self.stuck_at()):

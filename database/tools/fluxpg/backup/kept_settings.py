@@ -3,6 +3,7 @@
 The settings may hold secrets, so they are a file in the store. The database only names the file: see notes.py.
 """
 import contextlib
+import functools
 import json
 import secrets
 from pathlib import Path
@@ -10,7 +11,7 @@ from typing import Any
 
 from ..common import cluster
 from ..contract import RESTORED_SETTINGS
-from . import notes, shelf
+from . import notes, patience, shelf
 from .errors import Undecodable
 from .postgres import Server
 
@@ -68,9 +69,11 @@ def keep(server: Server, data: Path) -> None:
 
 def bring_back(server: Server, conf: str, data: Path) -> None:
     """A backup of 0.2.0 has only the parameters of its own time."""
-    name, kept = notes.read(server).get("settings"), None
+    name = notes.read(server).get("settings")
+    kept: Any = None
     with contextlib.suppress(Undecodable):
-        kept = shelf.get(f"settings/{name}", conf) if name else {} if name == "" else None
+        read = functools.partial(shelf.get, f"settings/{name}", conf)
+        kept = patience.outlast(read) if name else {} if name == "" else None
     if kept is None:
         kept = {"changed": {"postgresql": {"parameters": _parameters(_dynamic(data) or {})}}, "variables": {}}
     (data / RESTORED_SETTINGS).write_text(json.dumps(restored(kept, _of_variables())))

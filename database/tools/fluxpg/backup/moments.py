@@ -134,6 +134,14 @@ def parse_restore(text: str) -> float:
     return _seconds(text, f"RESTORE={text}", "is not allowed: latest is, or a time such as 2026-12-24 18:00:00")
 
 
+def parse_as_of(text: str, now: float) -> float:
+    """The value of RESTORE_AS_OF."""
+    seconds = _seconds(text, f"RESTORE_AS_OF={text}", "is not allowed: a time such as 2026-12-24 18:00:00 is needed")
+    if seconds > now:
+        raise Failed(f"RESTORE_AS_OF={text} is in the future: choose a time just before the files were deleted")
+    return seconds
+
+
 def parse_logged(text: str) -> float:
     """The first time in a sentence of ours or of PostgreSQL; 0 if it has none."""
     found = re.search(r"\d{4}-\d\d-\d\d \d\d:\d\d:[\d.]*\d([+-][\d:]*\d)?", text)

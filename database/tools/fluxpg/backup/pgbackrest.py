@@ -9,13 +9,26 @@ from typing import Any, NamedTuple
 from ..common.child import ending
 from . import origin
 from .eras import MAIN
-from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
-from .settings import CONF, KEY_FROM
+from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Damaged, Failed, Unavailable, Undecodable
+from .settings import AS_OF, CONF, KEY_FROM
 
-COMMAND = ["pgbackrest", "--log-level-console=off", "--log-level-stderr=error"]
+COMMAND = ["pgbackrest", "--log-level-console=off"]
 AFTER_CLIENTS = ["sh", "-c", 'chrt --idle --pid 0 $$ 2> /dev/null; exec "$@"', "sh"]  # as host.yield_to_clients
 REFUSAL = "different checksum"
 OPTION = r"(?:option (?='))?'repo1-([a-z0-9-]+)'(?: option)?"
+# pgBackRest has already repeated such a request for some seconds, unless the answer was cut off. 501 is a refusal that lasts.
+UNAVAILABLE = re.compile(r"""
+    (\[|HTTP\ request\ failed\ with\ )(408|429|(?!501)5\d\d)\b | <Code>RequestTimeout<
+  | unable\ to\ (get\ address\ for|connect\ to)\ '(?!dbname=) | \btimeout\ (after|\w+ing)\b
+  | TLS\ (syscall\ )?error | unexpected\ (TLS\ eof|EOF\ reading\ HTTP|eof\ while\ reading\ line)
+  | HTTP\ (version\ of\ )?response\ (status\ )?' | invalid\ xml   # not an answer of the store
+  | libssh2\ handshake\ failed | libssh2\ err(or|no)\ \[-(7|9|13|30|43)\]   # of the socket
+  | Connection\ (reset|timed\ out) | Stale\ file\ handle | Transport\ endpoint""", re.X)
+# By the number of the error, by its name, or by its text where `verify` logs neither.
+DAMAGED = re.compile(r"""
+    \[(025|026|029|055|075|095|099)\] | (Assert|Checksum|Crypto|FileMissing|Format)Error | HTTP\ request\ failed\ with\ 416
+  | unexpected\ eof | expected\ EOF\ but | missing\ file | invalid\ (checksum|size) | cipher\ header | unable\ to\ flush | zst\ error
+  | (file|manifest)\ missing""", re.X)
 
 
 class Stanza(NamedTuple):
@@ -23,8 +36,9 @@ class Stanza(NamedTuple):
     conf: str
     name: str = MAIN
 
-    def command(self) -> list[str]:
-        return [*COMMAND, f"--stanza={self.name}", f"--config={self.conf}"]
+    def command(self, log_level: str = "error") -> list[str]:
+        repository = ["--repo=1"] * (self.conf == AS_OF)  # repo-target-time needs it, and no file can give it
+        return [*COMMAND, f"--log-level-stderr={log_level}", f"--stanza={self.name}", f"--config={self.conf}", *repository]
 
 
 def own_stanza() -> Stanza:
@@ -53,6 +67,9 @@ def failure(text: str, conf: str = CONF) -> Failed:
     if url := re.search(r"invalid URL '(.*)'", text):  # pgBackRest does not name the option here
         for option in re.findall(rf"^repo1-([a-z0-9-]+)={re.escape(url[1])}$", Path(conf).read_text(), re.M):
             return Failed(f"{variable(option)} is not allowed: {url[1]!r} is no host, HOST:PORT or URL")
+    # An error may list several attempts. If one of them has got no answer, the others prove nothing.
+    if UNAVAILABLE.search(text):
+        return Unavailable.because(sentence(text))
     if "CryptoError" in text or "[095]" in text or "outside of section" in text:
         return Undecodable(_wrong_key(conf))
     if "[13] Permission denied" in text:
@@ -61,7 +78,9 @@ def failure(text: str, conf: str = CONF) -> Failed:
         return Failed(OTHER_CHANGES)
     if re.search(r"(system-id \d+|exist but|info file|history lists) do not match", text):
         return Failed(OTHER_DATABASE)
-    return (Busy if "another pgBackRest process" in text else Failed)(sentence(text))
+    if "another pgBackRest process" in text:
+        return Busy(sentence(text))
+    return (Damaged if DAMAGED.search(text) else Failed)(sentence(text))
 
 
 def _refused_value(text: str) -> str:
@@ -90,7 +109,8 @@ def complaint(code: int, errors: str, output: str = "") -> str:
 
 
 def run(stanza: Stanza, *arguments: str, nice: bool = False, content: bytes = b"", env: dict[str, str] | None = None) -> bytes:
-    done = subprocess.run([*(AFTER_CLIENTS if nice else []), *stanza.command(), *arguments], input=content, capture_output=True,
+    command = stanza.command("warn" if "archive-get" in arguments else "error")  # that tells why it fails only in a warning
+    done = subprocess.run([*(AFTER_CLIENTS if nice else []), *command, *arguments], input=content, capture_output=True,
                           env={**os.environ, **(env or {})})
     is_missing = "--ignore-missing" in arguments and done.returncode == 1 and not done.stderr
     if done.returncode != 0 and not is_missing:
@@ -105,6 +125,22 @@ def info(stanza: Stanza) -> Any:
     if said["status"]["code"] == 99:
         raise failure(said["repo"][0]["status"]["message"], stanza.conf)
     return None if said["status"]["code"] in (1, 3) else said
+
+
+def verify(stanza: Stanza, label: str) -> None:
+    """Reads each file of the backup, and the WAL.
+
+    pgBackRest exits with 0 whatever it finds, and takes a backup without a manifest for one that is being made. It calls a file invalid
+    also if the store has not delivered it, and tells the difference only in its log.
+    """
+    options = [f"--set={label}", "--output=text", "--verbose", "--protocol-timeout=86430"]
+    done = subprocess.run([*stanza.command("detail"), "verify", *options], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          errors="replace")
+    all_valid = re.search(rf"backup: {label}, status: valid, total files checked: ([1-9]\d*), total valid files: \1$", done.stdout, re.M)
+    if done.returncode == 0 and all_valid and not re.search("status: (error|invalid)", done.stdout):
+        return
+    log = done.stderr.partition("\n")[2]  # its first line repeats the options
+    raise failure(complaint(done.returncode, log, done.stdout), stanza.conf)
 
 
 def archive_path(said: Any) -> str:

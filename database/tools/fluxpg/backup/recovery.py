@@ -14,7 +14,7 @@ from ..common.private_server import PORT, PrivateServer, fatal, is_ready
 from ..common.text import amount, utc
 from ..common.wal import format_history, history_name
 from . import patience, pgbackrest
-from .errors import BadBackup, Cancelled, Failed
+from .errors import BadBackup, Cancelled, Damaged, Failed, Unavailable
 from .feed import Feed
 from .inventory import Inventory
 from .moments import exact, parse_logged
@@ -94,9 +94,7 @@ class Recovery:
 
     def _restore(self, store: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
         with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.stanza, self.data, way.segments)) as feed:
-            self.doing = lambda: (f"copying the backup of {utc(way.backup.stopped)}: "
-                                  f"{amount(size_of(self.data))} of {amount(way.backup.size)}")
-            patience.persist(self.stanza, lambda: self._copy(way, scratch), self._wait)
+            patience.persist(self.stanza, lambda: self._copy(way, scratch), self.wait, lambda: size_of(self.data))
             self.before_replay()
             placeholders = self._write_histories(store, way.timeline)
             self.doing = lambda: f"replaying WAL file {min(feed.position + 1, len(way.segments))} of {len(way.segments)} at most"
@@ -120,12 +118,14 @@ class Recovery:
         gone = "|".join(oid for oid, size in invalid if not size)
         places: list[str] = []
         for segment in feed.segments[:feed.position + 1][-DROP_WITHIN:] if gone and may_go_back else ():
-            said = subprocess.run([f"{self.programs}/pg_waldump", "--rmgr=Database", feed.fetch(segment)], capture_output=True, text=True)
+            file = patience.persist(self.stanza, functools.partial(feed.fetch, segment), self.wait)
+            said = subprocess.run([f"{self.programs}/pg_waldump", "--rmgr=Database", file], capture_output=True, text=True)
             places += re.findall(rf"lsn: (\S+), prev \S+ desc: DROP dir.* \d+/(?:{gone})$", said.stdout, re.M)
         return places[0] if places else ""
 
     def _copy(self, way: Plan, scratch: Path) -> None:
         """Keeps the files that an earlier attempt has completed."""
+        self.doing = lambda: f"copying the backup of {utc(way.backup.stopped)}: {amount(size_of(self.data))} of {amount(way.backup.size)}"
         end_restore_workers(self.data)
         (self.data / "postmaster.pid").unlink(missing_ok=True)
         options = ["--delta"] if any((self.data / name).exists() for name in ("backup.manifest", "PG_VERSION")) else []
@@ -135,7 +135,7 @@ class Recovery:
                                 f"--set={way.backup.label}", "--target-timeline=current", "--recovery-option=restore_command=false",
                                 "--protocol-timeout=86430", *options, "restore"], lambda _: None)
         if code != 0:
-            raise _blame(way, "cannot be read", pgbackrest.sentence(pgbackrest.complaint(code, log)))
+            raise _not_copied(way, pgbackrest.complaint(code, log), self.stanza.conf)
         # The file that it includes belongs to a node, and a lone container has none.
         conf = self.data / "postgresql.conf"
         conf.write_bytes(re.sub(rb"(?m)^include ", b"include_if_exists ", conf.read_bytes()))
@@ -143,7 +143,7 @@ class Recovery:
         for file in filter(Path.exists, (conf, self.data / "postgresql.auto.conf")):
             file.write_bytes(re.sub(rb"(?mi)^\s*recovery_target(_lsn|_name|_time|_xid|_inclusive)?\b.*\n?", b"", file.read_bytes()))
 
-    def _wait(self, error: Failed) -> None:
+    def wait(self, error: Failed) -> None:
         self.doing = lambda: f"waiting for the repository: {error}"
         if not self.tablespaces:
             print(f"The restore waits for the repository, and keeps what it has: {error}", flush=True)
@@ -171,9 +171,7 @@ class Recovery:
         stuck = feed.stuck_at()
         if target and code == 0:  # PostgreSQL has met a later transaction
             return Outcome(way, end, reached, "")
-        if stuck and feed.error(stuck):
-            raise Failed(f"the archive could not be read to its end: {feed.error(stuck)}. "
-                         f"If WAL file {stuck} is damaged, move it out of the repository")
+        feed.require_delivered()
         if code != 0 and "recovery ended before configured recovery target was reached" not in log:
             raise _blame(way, "does not start", fatal(log, code))
         damage = f"WAL file {stuck} is damaged, or belongs to another database" if stuck else ""
@@ -205,6 +203,16 @@ class Recovery:
             if (code := running.wait(beat)) < 0:
                 raise Cancelled(f"{Path(command[0]).name} was ended by signal {-code}")
             return code, running.log()
+
+
+def _not_copied(way: Plan, said: str, conf: str) -> Failed:
+    """Only damage counts against the backup. A store that refuses or does not answer would do the same for an older one."""
+    error = pgbackrest.failure(said, conf)
+    if isinstance(error, Unavailable):
+        return error
+    if isinstance(error, Damaged):
+        return _blame(way, "cannot be read", pgbackrest.sentence(said))
+    return Failed(f"the backup of {utc(way.backup.stopped)} cannot be read: {error}")
 
 
 def _blame(way: Plan, verb: str, reason: str) -> Failed:

@@ -11,8 +11,8 @@ from typing import NamedTuple
 from ..common import child, cluster, host
 from ..common.report import Condition
 from ..common.text import span, utc
-from . import origin, peers, pgbackrest, reach, scratch, store, writer
-from .errors import BadBackup, Failed, NoRoom, Superseded
+from . import origin, patience, peers, pgbackrest, reach, scratch, store, writer
+from .errors import BadBackup, Damaged, Failed, NoRoom, Superseded, Unavailable
 from .pgbackrest import Stanza
 from .plan import Plan
 from .recovery import Outcome
@@ -28,6 +28,7 @@ class Result(NamedTuple):
     restored: bool = False  # else the files were only verified
     error: str = ""
     damaged_since: float = 0  # a file of the backup is missing or wrong
+    put_off: str = ""  # why the last attempt has ended without a verdict
 
 
 def _key(own: Settings) -> str:
@@ -66,29 +67,32 @@ def lines(last: Result, own: Settings, now: float) -> tuple[str, list[Condition]
     if last.error:
         text = f"backups: they have failed their restore test, and nothing expires until they pass: {last.error}"
         return remark, [peers.failure("proof", text)]
+    problems = []
+    if last.put_off:
+        text = f"backups: their restore test is put off for an hour, because {last.put_off}"
+        problems.append(peers.failure("proof-put-off", text)._replace(severity="warning"))
     is_late = last.passed_at and now - last.passed_at > 2 * own.verify_every + 86400
-    return remark, [peers.failure("proof-late", f"backups: no node has tested a restore since {utc(last.passed_at)}")] if is_late else []
+    if is_late:
+        problems.append(peers.failure("proof-late", f"backups: no node has tested a restore since {utc(last.passed_at)}"))
+    return remark, problems
 
 
 def _verify_files(stanza: Stanza, way: Plan) -> None:
-    """pgBackRest exits with 0 whatever it finds, and takes a backup without a manifest for one that is being made."""
-    label = way.backup.label
-    options = [f"--set={label}", "--output=text", "--verbose", "--protocol-timeout=86430"]
-    said = pgbackrest.run(stanza, "verify", *options).decode(errors="replace")
-    all_valid = re.search(rf"backup: {label}, status: valid, total files checked: ([1-9]\d*), total valid files: \1$", said, re.M)
-    if not all_valid or "status: error" in said or "status: invalid" in said:
-        raise BadBackup(f"the backup of {utc(way.backup.stopped)} has files that are missing or damaged")
+    try:
+        patience.persist(stanza, lambda: pgbackrest.verify(stanza, way.backup.label))
+    except Damaged:
+        raise BadBackup(f"the backup of {utc(way.backup.stopped)} has files that are missing or damaged") from None
 
 
 def _require_latest(stanza: Stanza) -> None:
     """A test of the old major's backups must not count for those of the new one."""
-    if writer.read_eras()[-1].stanza != stanza.name:
+    if patience.outlast(writer.read_eras)[-1].stanza != stanza.name:
         raise Superseded("the cluster has begun to change its major version during the test. Run it again")
 
 
-def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple[Outcome, str]:
+def try_restore(own: Settings, beat: Callable[[], None], waiting: patience.Waiting) -> tuple[Outcome, str]:
     """Does what RESTORE=latest does, in a scratch directory. Also returns the number of pages."""
-    stanza, inventory, way = reach.find(own, CONF)
+    stanza, inventory, way = patience.outlast(lambda: reach.find(own, CONF), waiting)
     with contextlib.suppress(FileNotFoundError):  # a node without a database can check the store, too
         if origin.database() != inventory.database:
             writer.require_related(store.databases(CONF))
@@ -109,8 +113,11 @@ def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple
 
 def record(own: Settings, error: Failed | None, restored: bool = True) -> None:
     now, before = time.time(), read(own) or Result()
+    if isinstance(error, Unavailable):  # the last verdict stays
+        _write(own, before._replace(at=now, put_off=str(error)))
+        return
     damaged_since = (before.damaged_since or now) if isinstance(error, BadBackup) else 0
-    _write(own, before._replace(at=now, error=str(error), damaged_since=damaged_since) if error else Result(now, now, restored))
+    _write(own, before._replace(at=now, error=str(error), damaged_since=damaged_since, put_off="") if error else Result(now, now, restored))
 
 
 def begin(own: Settings, figures: Mapping[str, float]) -> bool:
@@ -140,10 +147,10 @@ def run(own: Settings) -> None:
     try:
         try:
             with thread:  # a late beat would overwrite the result
-                try_restore(own, beat)
+                try_restore(own, beat, lambda _: beat())
             record(own, None)
         except NoRoom:
-            stanza, _, way = reach.find(own, CONF)
+            stanza, _, way = patience.outlast(lambda: reach.find(own, CONF))
             if way.missing:
                 raise Failed(f"a restore would be incomplete: {way.missing}") from None
             _verify_files(stanza, way)
@@ -151,6 +158,9 @@ def run(own: Settings) -> None:
             record(own, None, restored=False)
     except Superseded:  # the first backup of the new major gets a test of its own
         pass
+    except Unavailable as error:
+        print(f"pgbackrest: warning: the restore test is put off: {error}", flush=True)
+        record(own, error)
     except (Failed, OSError) as error:
         print(f"pgbackrest: error: the backups have failed their restore test: {error}", flush=True)
         record(own, error if isinstance(error, Failed) else Failed(str(error)))

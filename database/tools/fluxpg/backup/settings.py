@@ -13,7 +13,8 @@ WAL = DATA / "pg_wal"
 OWN = Path(contract.BACKUP_SETTINGS)
 CONF = "/etc/pgbackrest/pgbackrest.conf"
 SOURCE = "/etc/pgbackrest/restore.conf"  # the same for RESTORE, which may read the backups of another app
-KEY_FROM = "# The key comes from "  # a comment in both, which ends with the name of a variable
+AS_OF = "/etc/pgbackrest/as-of.conf"  # SOURCE at the time of RESTORE_AS_OF. The watch on the writer must see the present
+KEY_FROM = "# The key comes from "  # a comment in each, which ends with the name of a variable
 
 RESTORED = contract.RESTORED  # in the data of a restored database, two lines: when that was, and how far it went
 INCOMPLETE = "restored-incomplete"  # beside it: what that restore lacked
@@ -47,11 +48,13 @@ class Settings(NamedTuple):
     on_flux: bool = False
     restore_problem: str = ""  # why RESTORE is wrong
     imports: bool = False  # IMPORT_FROM is set
+    as_of: str = ""  # the moment that RESTORE_AS_OF names
 
     @property
     def restore_point(self) -> str:
         """Names a restore to a time, however that was written."""
-        return self.target and f"{self.target} {self.restore_from}".strip()
+        moments = " ".join(filter(None, (self.target, self.as_of and f"as of {self.as_of}")))
+        return moments and f"{moments} {self.restore_from}".strip()
 
 
 def forget_variables_of_clients() -> None:

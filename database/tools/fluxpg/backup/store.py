@@ -1,15 +1,18 @@
 """Takes the inventory of a stanza, and deletes its WAL."""
 import contextlib
 import functools
+import json
+import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ..common import majors
+from ..common.text import utc
 from ..common.wal import SEGMENT_NAME, Fork, Lineage, Segment, parse_history, parse_lsn
 from . import eras, pgbackrest, records
-from .errors import Failed, Undecodable
+from .errors import Failed, Unavailable, Undecodable
 from .inventory import Backup, Inventory, Life
 from .pgbackrest import Stanza
 from .plan import Plan
@@ -17,6 +20,7 @@ from .plan import Plan
 AT_ONCE = 4  # requests
 NEIGHBOURS = 40  # folders in which backups are looked for if the path has none
 TIMELINES = 3  # the highest ones, on which a cluster may still write
+BUCKETS = ("s3", "azure", "gcs")  # the kinds of stores that can keep old versions
 SEARCH = 64  # segments at each end of a timeline in which a record with a time is looked for
 
 
@@ -80,8 +84,55 @@ def highest_timeline(stanza: Stanza) -> int:
     return max((int(number, 16) for number in re.findall(r"^([0-9A-F]{8})(?:[0-9A-F]{8}|\.history)$", names, re.M)), default=0)
 
 
+def _option(conf: str, name: str) -> str:
+    return "".join(re.findall(f"^repo1-{name}=(.*)", Path(conf).read_text(), re.M))
+
+
 def path(conf: str) -> str:
-    return "".join(re.findall("^repo1-path=(.*)", Path(conf).read_text(), re.M))
+    return _option(conf, "path")
+
+
+def is_provably_empty(conf: str) -> bool:
+    """True if the store shows that its path has no files, and no deleted ones. Fails if the store cannot be asked."""
+    if pgbackrest.run(Stanza(conf), "repo-ls"):
+        return False
+    folder = Path(path(conf))
+    if _option(conf, "type") in ("posix", "cifs") and not any(map(os.path.ismount, [folder, *folder.parents[:-1]])):
+        raise Failed(f"the repository {folder} is on no mounted volume, so it may only look empty. Mount it, or correct BACKUP_PATH")
+    return not _names_with_deleted(conf)
+
+
+def has_only_deleted_files(conf: str) -> bool:
+    """True if the store has no database, but a versioned bucket shows that it had one."""
+    return not databases(conf) and "backup" in _names_with_deleted(conf)
+
+
+def _names_with_deleted(conf: str) -> list[str]:
+    """A list of versions has each folder that holds one, also an old one. Empty if the store gives no such list."""
+    if _option(conf, "type") not in BUCKETS:
+        return []
+    # pgBackRest repeats the request until the timeout if the store answers that it has no versions.
+    options = ["--repo=1", "--repo-target-time=2999-01-01 00:00:00+00", "--io-timeout=3"]
+    try:
+        return pgbackrest.run(Stanza(conf), "repo-ls", *options).decode(errors="replace").splitlines()
+    except Unavailable:
+        raise
+    except Failed:  # the key may not list versions, or the provider has none
+        return []
+
+
+def conf_as_of(conf: str, moment: float) -> str:
+    """The text of a configuration that reads the same bucket as it was then, before somebody deleted or overwrote its files."""
+    if _option(conf, "type") not in BUCKETS:
+        raise Failed("RESTORE_AS_OF is not allowed: only a bucket keeps old versions of its files")
+    stamp = utc(max(moment, 1)).replace(" UTC", "+00")  # for pgBackRest, 0 means the present
+    return Path(conf).read_text().replace("\n[global]\n", f"\n[global]\nrepo-target-time={stamp}\n", 1)
+
+
+def files_in(stanza: Stanza, folder: str) -> set[str]:
+    """Also those in its folders. Some versioned buckets go on listing a folder whose files are all deleted."""
+    found = json.loads(pgbackrest.run(stanza, "repo-ls", "--recurse", "--output=json", folder).decode(errors="replace"))
+    return {name for name, entry in found.items() if entry["type"] != "path"}
 
 
 def paths_beside(conf: str) -> list[str]:

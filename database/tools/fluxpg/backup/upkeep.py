@@ -96,23 +96,30 @@ def _segments(mark: str) -> frozenset[Segment]:
 
 
 def _create_stanza(own: Settings, stanza: Stanza) -> None:
-    """pgBackRest writes archive.info and then backup.info, and refuses to go on if it was interrupted.
+    """pgBackRest writes archive.info and then backup.info. It refuses to go on if it was interrupted, and to begin among empty folders.
 
-    WAL may have arrived since, so the second file is added. That would make existing backups unreadable, so there must be none.
+    So the missing files are added. That would make existing backups or WAL unreadable, so there must be none that needs them.
     """
     archive, backup = f"archive/{stanza.name}", f"backup/{stanza.name}"
-    found = {folder: set(pgbackrest.run(stanza, "repo-ls", folder).decode(errors="replace").split()) for folder in (archive, backup)}
-    if found[backup] <= {"backup.info.pgbackrest.tmp"}:
-        if found[archive] == {"archive.info.pgbackrest.tmp"}:
-            pgbackrest.run(stanza, "repo-rm", f"{archive}/archive.info.pgbackrest.tmp")
-        if "archive.info" in found[archive]:
+    if store.files_in(stanza, backup) <= {"backup.info.pgbackrest.tmp"}:
+        archived = store.files_in(stanza, archive)
+        if archived == {"archive.info.pgbackrest.tmp"}:
+            pgbackrest.run(stanza, "repo-rm", f"{archive}/{archived.pop()}")
+        if "archive.info" in archived:
             if f"db-system-id={postgres.identifier(own)}\n".encode() not in pgbackrest.run(stanza, "repo-get", f"{archive}/archive.info"):
                 raise Failed(OTHER_DATABASE)
-            with tempfile.TemporaryDirectory() as folder:
-                pgbackrest.run(stanza, "stanza-create", "--repo1-type=posix", f"--repo1-path={folder}")
-                content = Path(folder, backup, "backup.info").read_bytes()
-                pgbackrest.run(stanza, "repo-put", "--raw", f"{backup}/backup.info", content=content)
+            _put_new(stanza, f"{backup}/backup.info")
+        elif not archived and any(pgbackrest.run(stanza, "repo-ls", folder) for folder in (archive, backup)):
+            _put_new(stanza, f"{archive}/archive.info", f"{backup}/backup.info")
     pgbackrest.run(stanza, "stanza-create")
+
+
+def _put_new(stanza: Stanza, *files: str) -> None:
+    """Gives the store these files of a new stanza."""
+    with tempfile.TemporaryDirectory() as folder:
+        pgbackrest.run(stanza, "stanza-create", "--repo1-type=posix", f"--repo1-path={folder}")
+        for file in files:
+            pgbackrest.run(stanza, "repo-put", "--raw", file, content=Path(folder, file).read_bytes())
 
 
 def _compare(own: Settings, recent: bool) -> Coverage:

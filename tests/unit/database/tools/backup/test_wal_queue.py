@@ -7,7 +7,7 @@ from notation import segments
 NAMES = [str(segment) for segment in segments("2:1-5")]
 HISTORY, LABEL = "00000002.history", NAMES[0] + ".00000028.backup"
 AWAY = "exit 82"
-REFUSES = 'case $3 in archive-push) echo "already exists in the repo1 archive with a different checksum"; exit 45;; esac; '
+REFUSES = 'case $4 in archive-push) echo "already exists in the repo1 archive with a different checksum"; exit 45;; esac; '
 
 
 @pytest.fixture
@@ -24,7 +24,7 @@ def wal(tmp_path, monkeypatch):
     ("exit 0", 0, False),
     (AWAY, 1, False),
     ("kill $$", 1, False),
-    (REFUSES + f"test $4 = archive/main/17-1/{NAMES[0][:16]}/{NAMES[0]}.refused", 0, True),
+    (REFUSES + f"test $5 = archive/main/17-1/{NAMES[0][:16]}/{NAMES[0]}.refused", 0, True),
     (REFUSES + AWAY, 1, False),
 ], ids=["stored", "waits", "killed", "refused", "not marked"])
 def test_push(wal, monkeypatch, answer, code, given_up):
