@@ -108,7 +108,7 @@ def test_restore_test_blames_a_backup_only_for_damage(make_cluster):
 
 
 def test_versioned_bucket_expires_and_outlasts_a_deletion(make_cluster):
-    cluster = make_cluster(1, start=False, env={"BACKUP_RETENTION_FULL": 1})
+    cluster = make_cluster(1, start=False, env={"BACKUP_RETENTION_FULL": 1, "BACKUP_CIPHER_PASS": "key of the test"})
     bucket = signed_bucket(cluster)
     bucket.keep_versions(folders_are_objects=True)
     node = start_with_backup(cluster)

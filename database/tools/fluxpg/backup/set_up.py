@@ -69,7 +69,8 @@ def write(path, content):
 
 
 def pgbackrest_conf(options, path):
-    repository = {"path": path, "cipher-type": "aes-256-cbc", "bundle": "y", "block": "y", **options}
+    # One process restores a bundle, and needs a further request after each of its files that a differential backup has replaced.
+    repository = {"path": path, "cipher-type": "aes-256-cbc", "bundle": "y", "bundle-size": "5MiB", "block": "y", **options}
     key_from = "BACKUP_CIPHER_TYPE" if repository["cipher-type"] == "none" else "BACKUP_CIPHER_PASS"
     if repository["cipher-type"] != "none" and "cipher-pass" not in repository:
         key_from = "CLUSTER_SECRET" if os.environ.get("CLUSTER_SECRET") else "POSTGRES_REPLICATION_PASSWORD"
