@@ -17,6 +17,7 @@ backups:
     - "!database/tools/fluxpg/backup/dumps"
     - database/extension/drops.c
     - database/extension/owners_rights.c
+    - database/pgbackrest
     - database/patroni/fluxpg_patroni/restored.py
     - database/patroni/patches/13-restore.patch
     - supervisor/daemon/config/backup_url.*
@@ -32,6 +33,7 @@ backups:
     - containers/test_backups.py
     - containers/test_restores.py
     - containers/upgrade/test_backups_across.py
+    - update/test_backups_of_release.py
     - containers/test_variables.py::test_backups_*
     - containers/test_variables.py::test_any_key_*
     - containers/test_wiped.py::test_backups_*

@@ -141,7 +141,8 @@ def main(given: list[str]) -> None:
     if {"-h", "--help"} & set(arguments[:2]):
         print(__doc__)
         return
-    reader = _reader(arguments, settings.SOURCE if is_alone else settings.CONF)
+    reads_old_versions = is_alone and bool(os.environ.get("RESTORE_AS_OF"))
+    reader = _reader(arguments, settings.AS_OF if reads_old_versions else settings.SOURCE if is_alone else settings.CONF)
     if reader and is_alone and not settings.OWN.exists():
         if os.geteuid() != 0:
             sys.exit("In a container that is no node, this command must start as root.")
@@ -164,6 +165,8 @@ def main(given: list[str]) -> None:
     completed = functools.partial(dump_commands.with_other_way, verb="" if is_for_dumps else arguments[0])
     if own.problem and arguments[0] not in ("run", "restore", "copy-back"):
         sys.exit(completed(own.problem))
+    if reads_old_versions and not own.as_of:
+        sys.exit(own.restore_problem or "RESTORE_AS_OF works only with a bucket, which BACKUP_URL names")
     if verb not in ("run", "restore"):  # these clean up at their next start
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, lambda number, _: sys.exit(128 + number))

@@ -21,8 +21,12 @@ def _require_writable(folder: Path) -> None:
 
 
 def _without_backups() -> dict[str, Any]:
+    if store.has_only_deleted_files(CONF):
+        why = (f"the backups in {store.path(CONF)} were deleted, but the bucket keeps old versions. To restore them, set RESTORE=latest, "
+               "and RESTORE_AS_OF to a time just before the deletion")
+        return {"holds": "traces", "why": why}
     if not store.is_provably_empty(CONF):
-        why = f"the repository has no complete backup in {store.path(CONF)}, but a database has used that path"
+        why = f"the repository has no complete backup in {store.path(CONF)}, but that path is not empty"
         return {"holds": "traces", "why": why}
     if re.search("^repo1-type=(posix|cifs)$", Path(CONF).read_text(), re.M):
         _require_writable(Path(store.path(CONF)))

@@ -12,7 +12,7 @@ from .errors import Failed, Superseded
 from .inventory import Inventory
 from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
-from .settings import SOURCE, Settings
+from .settings import AS_OF, SOURCE, Settings
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
@@ -31,6 +31,11 @@ def require_past(moment: float) -> None:
 
 def _why_empty(own: Settings, conf: str) -> str:
     variable = "RESTORE_FROM" if own.restore_from and conf == SOURCE else "BACKUP_PATH, or else APP_NAME"
+    if conf == AS_OF:
+        return f"the bucket had no backup in {store.path(conf)} at {own.as_of}, or keeps no versions of that time. Correct RESTORE_AS_OF"
+    if store.has_only_deleted_files(conf):
+        return (f"the backups in {store.path(conf)} were deleted, but the bucket keeps old versions. Set RESTORE_AS_OF to a time just "
+                "before the deletion")
     if others := store.paths_beside(conf):
         return (f"the repository has no backup in {store.path(conf)}, but it has some in {some(others)}. "
                 f"Correct the path, which is {variable}")

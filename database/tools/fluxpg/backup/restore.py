@@ -10,12 +10,12 @@ from ..common.host import end_restore_workers
 from ..common.report import Condition, Report
 from ..common.text import utc
 from ..contract import SET_ASIDE, UNFINISHED
-from . import claim, eras, kept_settings, moments, origin, outside, peers, reach, store, writer
+from . import claim, eras, kept_settings, moments, origin, outside, patience, peers, reach, store, writer
 from .errors import Cancelled, Failed
 from .pgbackrest import Stanza
 from .plan import LATEST
 from .recovery import Outcome, Recovery
-from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, SUBSCRIPTION_GAP, Settings
+from .settings import AS_OF, CONF, DATA, INCOMPLETE, RESTORED, SOURCE, SUBSCRIPTION_GAP, Settings
 
 NEW = DATA / UNFINISHED  # where a restore works. Patroni removes it when the database is complete, and begins again if it finds it
 
@@ -102,20 +102,20 @@ def restore(own: Settings) -> None:
 
 def _choose(own: Settings) -> tuple[str, float, str]:
     """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
-    if own.restore and not own.target and _has_outlived_source():
+    if own.restore and not own.restore_point and _has_outlived_source():
         return CONF, LATEST, (f"that is this app's own latest state, because it has gone on after the end of {own.restore_from}. To restore "
                               "that one again, set another BACKUP_PATH")
-    if not own.target:
+    if not own.restore_point:
         return _source(own), LATEST, ""
     remark = ""
     if (found := writer.read_claim(CONF)) and (restore_point := claim.noted_as(found, own.restore_point)):
-        if not _reads_another_store() or _has_gone_on(found, restore_point):
+        if not (own.as_of or _reads_another_store()) or _has_gone_on(found, restore_point):
             return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
                                   "with a time that differs by a fraction of a second")
         remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"
-    moment = moments.parse(own.target).timestamp()
+    moment = moments.parse(own.target).timestamp() if own.target else LATEST
     reach.require_past(moment)
-    return SOURCE, moment, remark
+    return AS_OF if own.as_of else SOURCE, moment, remark
 
 
 def _has_outlived_source() -> bool:
@@ -142,8 +142,8 @@ def _reads_another_store() -> bool:
 def _own_timeline(source: Stanza) -> int:
     """A cluster that was restored from another app before has left WAL in this app's store, and its names must not be used again."""
     with contextlib.suppress(Failed):  # the restore does not need that store, and `status` will tell what is wrong with it
-        if source.conf == SOURCE and _reads_another_store():
-            return store.highest_timeline(Stanza(CONF, source.name))
+        if source.conf == AS_OF or (source.conf == SOURCE and _reads_another_store()):
+            return patience.outlast(lambda: store.highest_timeline(Stanza(CONF, source.name)))
     return 0
 
 
@@ -171,7 +171,7 @@ def _restore(own: Settings) -> None:
         outside.turn_off(server)
         gap = outside.gap(server, outcome.end)
         timeline = int(server.sql("SELECT timeline_id FROM pg_control_checkpoint()"))
-    restore_point = own.restore_point if moment != LATEST else ""
+    restore_point = own.restore_point if conf != CONF else ""
     origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, outcome.reached, restore_point))
     end = _describe(outcome, remark)
     (NEW / RESTORED).write_text(f"{time.time()}\n{end}")

@@ -18,10 +18,10 @@ import yaml
 
 from .. import contract
 from ..common import report
-from . import drops, moments, scratch, writer
+from . import drops, moments, scratch, store, writer
 from .errors import Failed
 from .pgbackrest import variable
-from .settings import CONF, HOME, KEY_FROM, OWN, SOURCE
+from .settings import AS_OF, CONF, HOME, KEY_FROM, OWN, SOURCE
 
 DATA = os.environ.get("PGDATA") or contract.DATA_VOLUME
 PATRONI = f"{contract.PATRONI_FOLDER}/backups.yml"  # beside patroni.yml: Patroni reads both
@@ -154,6 +154,13 @@ def read_options(options):
                      "Remove BACKUP_PATH, or the path in BACKUP_URL")
     path = "/" + (source or app()).lstrip("/")
     write(SOURCE, pgbackrest_conf({**options, "path": path} if source else options, path))
+    if as_of := os.environ.get("RESTORE_AS_OF"):
+        try:
+            moment = moments.parse_as_of(as_of, time.time())
+            write(AS_OF, store.conf_as_of(SOURCE, moment))
+            own["as-of"] = moments.exact(moment)
+        except Failed as error:
+            own["restore-problem"] = str(error)
     return own
 
 
@@ -170,7 +177,7 @@ def app():
 
 
 def write_files():
-    for path in (OWN, CONF, SOURCE, PATRONI, writer.ROLE, writer.WATCH, writer.WATCH_BEFORE_RESTORE):
+    for path in (OWN, CONF, SOURCE, AS_OF, PATRONI, writer.ROLE, writer.WATCH, writer.WATCH_BEFORE_RESTORE):
         if os.path.exists(path):
             os.unlink(path)
     # Left by `backup check --restore`, and by a restore of an earlier version, if the container ended meanwhile.

@@ -94,12 +94,17 @@ def path(conf: str) -> str:
 
 def is_provably_empty(conf: str) -> bool:
     """True if the store shows that its path has no files, and no deleted ones. Fails if the store cannot be asked."""
-    if pgbackrest.run(Stanza(conf), "repo-ls"):
+    if any(map(_is_content, pgbackrest.run(Stanza(conf), "repo-ls").decode(errors="replace").splitlines())):
         return False
     folder = Path(path(conf))
     if _option(conf, "type") in ("posix", "cifs") and not any(map(os.path.ismount, [folder, *folder.parents[:-1]])):
         raise Failed(f"the repository {folder} is on no mounted volume, so it may only look empty. Mount it, or correct BACKUP_PATH")
-    return not _names_with_deleted(conf)
+    return not any(map(_is_content, _names_with_deleted(conf)))
+
+
+def _is_content(name: str) -> bool:
+    """File systems and the consoles of providers put such names into an empty folder."""
+    return name not in ("", "lost+found") and not name.startswith(".")
 
 
 def has_only_deleted_files(conf: str) -> bool:

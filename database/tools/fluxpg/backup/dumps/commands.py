@@ -115,6 +115,8 @@ def _load_and_write(own: Settings, request: Request, dump: Reviving, choice: Cho
     scratch.require_room_for(own, request.parent, 0 if request.typed else dump.database.size)
     try:
         with dump.opened(own, choice.quoted()) as server:
+            if not request.into:
+                backups.require_same_rows(server, choice)
             uncomputed = [] if request.into else dump.uncomputed  # the new database computes its own values
             return [*dump.refused, *uncomputed, *backups.write(server, dump.major, request, choice, progress, dump.beat)]
     except Unloadable as error:

@@ -18,6 +18,7 @@ from ...common.session import Session
 from ...common.text import amount, counted, printable, span, utc
 from .. import postgres
 from ..errors import Failed
+from ..into import partitions
 from ..settings import Settings
 from . import contents, copies, conflicts, shelf
 
@@ -85,7 +86,8 @@ class _Making:
             self.last_snapshot = time.time()
             shapes = session.pairs(SHAPES)
             described = contents.describe(session, name, file)
-            self._store(file, name, ["pg_dump", f"--snapshot={snapshot}", loading.own_encoding(session), *OPTIONS], has_locked)
+            options = [loading.own_encoding(session), *OPTIONS, *partitions.dump_options(session, [])]
+            self._store(file, name, ["pg_dump", f"--snapshot={snapshot}", *options], has_locked)
         return described
 
     def _take_back(self, file: str) -> None:
