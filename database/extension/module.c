@@ -11,7 +11,7 @@
 //
 //   module.c
 //   session.c        the connection of a pool's session
-//   reads/           local reads
+//   reads/           reads that are never stale, on a standby and on the primary
 //   pool/            a client's state
 //   commits.c, ...   what each server does, with or without a pool
 //   common/          hooks, shared memory and other tools
@@ -33,7 +33,9 @@
 #include "database/extension/pool/volatile_data.h"
 #include "database/extension/pool_certificate.h"
 #include "database/extension/reads/alterations.h"
+#include "database/extension/reads/leadership.h"
 #include "database/extension/reads/leases.h"
+#include "database/extension/reads/own_lease.h"
 #include "database/extension/reads/streams.h"
 #include "database/extension/reads/waits.h"
 
@@ -42,6 +44,7 @@ static void start_parts(void) {
   log_names_start_server();
   process_log_start_server();
   leases_start_server();
+  own_lease_start_server();
   streams_start_server();
   alterations_start_server();
   waits_start_server();
@@ -68,6 +71,7 @@ static void start_server(void) {
   volatile_data_begin_run();
   if (has_started) {
     leases_reset_after_crash();
+    own_lease_reset_after_crash();
     alterations_reset_after_crash();
     slots_reset_after_crash();
     return;
@@ -93,6 +97,8 @@ static void begin_session(Port* port, int status) {
   // Before session.c wraps the socket, so that the answers which that leaves out are not counted.
   traffic_begin_session(port);
   session_begin(port);
+  // Last, so that no other part acts on a statement before this one.
+  leadership_begin_session(port);
 }
 
 // No extension has been loaded yet, so all hooks are still free.
@@ -104,6 +110,7 @@ static void __attribute__((constructor)) load(void) {
   ClientAuthentication_hook = begin_session;
   hooks_load();
   commits_load();
+  own_lease_load();
   own_certificate_load();
   process_log_load();
 }

@@ -12,6 +12,11 @@ bool has_quorum(void) {
   return quorum_has_flushed(InvalidXLogRecPtr);
 }
 
+// Each statement asks this. Like a commit, it reads that one byte without the lock.
+bool needs_no_standby(void) {
+  return ((volatile WalSndCtlData*)WalSndCtl)->sync_standbys_status == SYNC_STANDBY_INIT;
+}
+
 bool quorum_has_flushed(XLogRecPtr position) {
   LWLockAcquire(SyncRepLock, LW_SHARED);
   const bool is_defined = (WalSndCtl->sync_standbys_status & SYNC_STANDBY_DEFINED) != 0;

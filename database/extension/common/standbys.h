@@ -6,7 +6,10 @@
 // True if commits wait for standbys.
 bool has_quorum(void);
 
-// True if they do, and enough of those have flushed this position.
+// True if commits wait for no standby. Right after the server's start, neither is true.
+bool needs_no_standby(void);
+
+// True if commits wait for standbys, and enough of those have flushed this position.
 bool quorum_has_flushed(XLogRecPtr position);
 
 // True if each standby with a replication slot has flushed this position, or if there is none.

@@ -9,21 +9,19 @@
 #include <postgres.h>
 
 #include "access/xlog.h"
-#include "access/xloginsert.h"
-#include "catalog/pg_control.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
 #include "replication/walsender.h"
 #include "replication/walsender_private.h"
 #include "tcop/tcopprot.h"
 #include "utils/timestamp.h"
-#include "utils/wait_event.h"
 
 #include "database/extension/common/connection.h"
 #include "database/extension/common/shared_memory.h"
 #include "database/extension/common/standbys.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/reads/clock.h"
+#include "database/extension/reads/confirmations.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/settings_digest.h"
@@ -68,34 +66,6 @@ static bool find_stream(const char* name, Lease* lease) {
     }
   }
   return furthest != InvalidXLogRecPtr;
-}
-
-// The record makes no checkpoint and no archived segment due.
-static XLogRecPtr write_empty_record(void) {
-  char nothing = 0;
-  XLogBeginInsert();
-  XLogRegisterData(&nothing, sizeof(nothing));
-  XLogSetRecordFlags(XLOG_MARK_UNIMPORTANT);
-  const XLogRecPtr end = XLogInsert(RM_XLOG_ID, XLOG_NOOP);
-  XLogFlush(end);
-  // The record belongs to no transaction, so the next one has nothing to commit.
-  XactLastRecEnd = InvalidXLogRecPtr;
-  return end;
-}
-
-static bool await_confirmation(const Lease* lease, int64 deadline) {
-  const XLogRecPtr record = write_empty_record();
-  bool is_confirmed;
-  ConditionVariablePrepareToSleep(&leases->progress);
-  for (;;) {
-    is_confirmed = holder_has_flushed(lease, record) && quorum_has_flushed(record);
-    const int64 left = deadline - boot_time();
-    if (is_confirmed || left <= 0)
-      break;
-    ConditionVariableTimedSleep(&leases->progress, left / MILLISECOND + 1, PG_WAIT_EXTENSION);
-  }
-  ConditionVariableCancelSleep();
-  return is_confirmed;
 }
 
 // The caller of these two has the lock of the holders.
@@ -157,7 +127,7 @@ static LeaseVerdict grant(const char* name, Lease* lease) {
     return LEASE_ALONE;
   if (has_older_standby())
     return LEASE_OLDER_STANDBY;
-  if (!await_confirmation(lease, asked + LATE_AFTER))
+  if (!confirm_lease(lease, asked + LATE_AFTER))
     return LEASE_SLOW;
   lease->until = asked + LEASE_LASTS;
   return list_holder(name, lease) ? LEASE_GRANTED : LEASE_BARRED;

@@ -68,6 +68,7 @@ void leases_start_server(void) {
   gives_leases = access(FLUXPG_LOCAL_READS_MARK, F_OK) == 0;
   // This server may have given leases just before it was started again.
   pg_atomic_init_u64(&leases->old_leases_end, gives_leases ? boot_time() + LEASE_LASTS : 0);
+  pg_atomic_init_u64(&leases->old_primary_lease_ends, 0);
   pg_atomic_init_u64(&leases->last_lease_ends, 0);
   leases_reset_after_crash();
 }

@@ -1,4 +1,4 @@
-// What all processes of a server know of the leases for local reads.
+// What all processes of a server know of the standbys' leases, and of earlier primaries' leases.
 #pragma once
 
 #include <fluxpg/contract.h>
@@ -49,6 +49,7 @@ typedef struct {
   Holder holders[MOST_HOLDERS];
   pg_atomic_uint64 last_lease_ends;  // of those that this server has given
   pg_atomic_uint64 old_leases_end;   // of those that an earlier primary may have given
+  pg_atomic_uint64 old_primary_lease_ends;  // of the one that it may have had itself
 
   slock_t lock;                // of the holders
   ConditionVariable progress;  // a standby has flushed more

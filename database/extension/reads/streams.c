@@ -5,12 +5,10 @@
 // random number, and sends it at its login. A lease names that number, and the standby uses the
 // lease only while its WAL receiver still has it.
 //
-// The standby also notes when it replays the start of any lease. If it is promoted, it must wait
-// until that lease is over.
+// This file also gives confirmations.c the standby's replay, and the primary's news of its standbys.
 #include <postgres.h>
 
 #include "access/xlog_internal.h"
-#include "catalog/pg_control.h"
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "replication/walreceiver.h"
@@ -19,6 +17,7 @@
 #include "storage/ipc.h"
 
 #include "database/extension/common/connection.h"
+#include "database/extension/reads/confirmations.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/streams.h"
 
@@ -50,10 +49,8 @@ static WalReceiverConn* connect_with_number(const char* address, bool replicatio
   return connect_unchanged(address, replication, logical, needs_password, name, error);
 }
 
-// Each lease begins with an empty record, and is older than the replay of that record.
 static void redo_and_note(XLogReaderState* record) {
-  if ((XLogRecGetInfo(record) & ~XLR_INFO_MASK) == XLOG_NOOP)
-    pg_atomic_write_u64(&leases->old_leases_end, boot_time() + LEASE_LASTS);
+  note_replayed_lease(record);
   redo_unchanged(record);
 }
 
@@ -83,9 +80,10 @@ static int flush_and_note(void) {
 
 void streams_begin_session(const Port* port) {
   const bool is_physical_sender = am_walsender && !am_db_walsender;
-  if (!gives_leases || !is_physical_sender)
+  if (!is_physical_sender)
     return;
-  if (port->cmdline_options == NULL || port->application_name == NULL)
+  wrap_socket(&socket_below)->flush_if_writable = flush_and_note;
+  if (!gives_leases || port->cmdline_options == NULL || port->application_name == NULL)
     return;
   const char* option = strstr(port->cmdline_options, RECEIVER_OPTION);
   if (option == NULL)
@@ -97,5 +95,4 @@ void streams_begin_session(const Port* port) {
   pg_atomic_write_u64(&sender->flushed, InvalidXLogRecPtr);
   pg_memory_barrier();
   publish_number(&sender->receiver, strtoull(option + strlen(RECEIVER_OPTION), NULL, 10));
-  wrap_socket(&socket_below)->flush_if_writable = flush_and_note;
 }

@@ -10,7 +10,7 @@
 // 2. If it has not, it was visible before the holder was listed. The lease's position was read
 //    after that, so it covers the commit. The read first waits for the replay of that position.
 // 3. A new primary has no list of its predecessor's holders. So it commits nothing until their
-//    leases are over: await_old_leases().
+//    leases are over, and its predecessor's own lease, too: await_old_leases().
 //
 // A standby may also be ahead: it can show a commit that the primary does not show yet, because the
 // commit still waits for a quorum. A client must not see such a row vanish again.
@@ -130,7 +130,9 @@ static void await_holders(XLogRecPtr commit) {
 
 static void await_old_leases(void) {
   for (;;) {
-    const int64 left = (int64)pg_atomic_read_u64(&leases->old_leases_end) - boot_time();
+    const int64 of_standbys = (int64)pg_atomic_read_u64(&leases->old_leases_end);
+    const int64 of_primary = (int64)pg_atomic_read_u64(&leases->old_primary_lease_ends);
+    const int64 left = Max(of_standbys, of_primary) - boot_time();
     if (left <= 0)
       return;
     pg_usleep(left);

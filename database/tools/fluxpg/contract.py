@@ -33,7 +33,7 @@ ROUTE_WAIT = "wait"
 ROUTE_HOLD = "hold"
 DRAIN_SECONDS = 5
 
-# Local reads: see docs/internals/protocols/local-reads.md.
+# Of the primary, and for local reads: see docs/internals/protocols/local-reads.md.
 LEASE_MS = 900
 # No role can have this name. It is as long as the longest one, because the module writes the ticket's role over it.
 TICKET_ROLE = "pg_fluxpg_local_read_with_a_ticket_____________________________"
@@ -108,6 +108,7 @@ OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
 CORES = "/run/fluxpg-cores"  # the numbers of the clients' cores: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
 POSTGRES_LOG_PIPE = f"{POSTGRES_RUN}/log-pipe"  # leads to postgres.out.log: see database/extension/postgres-with-module
+LEADER_KEY_SOCKET = f"{POSTGRES_RUN}/leader-key"  # where the module asks Patroni: see database/extension/reads/leader_key.c
 SERVER_MESSAGES = f"{POSTGRES_RUN}/testimony.jsonl"
 UPGRADE_STOP = f"{POSTGRES_RUN}/upgrade-stop"  # while this file is locked, a Patroni that stops keeps the leader key
 
