@@ -1,7 +1,6 @@
 #include "simulation/harness/cross_readers.hpp"
 
 #include <array>
-#include <set>
 #include <utility>
 
 namespace fluxpg::harness {
@@ -145,27 +144,11 @@ void CrossReaders::note_calm(bool calm) {
   calm_ = calm;
 }
 
-bool CrossReaders::primary_has_changed() const {
-  std::set<std::size_t> primaries;
-  for (const Acknowledged& row : direct_.acknowledged()) {
-    if (row.at < handed_over_)
-      primaries.clear();
-    primaries.insert(row.node);
-  }
-  return primaries.size() > 1;
-}
-
-// An answer does not say which primary gave it. If the present one lacked the row, the final check
-// finds that.
 void CrossReaders::hand_over(Result& result) {
-  const bool replaced = primary_has_changed();
-  handed_over_ = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
   CrossReads counts = std::exchange(counts_, {});
   for (const OldRead& read : std::exchange(old_, {})) {
-    if (!read.local && replaced) {
-      ++counts.excused;
-    } else if (++counts.old <= kOldReadsNamed) {
+    if (++counts.old <= kOldReadsNamed) {
       result.violations.push_back(
           "an old value: at " + machines_[read.node].name + " the " +
           (read.local ? "standby" : "primary") + " lacked a row that was acknowledged at " +

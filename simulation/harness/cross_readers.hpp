@@ -51,11 +51,9 @@ class CrossReaders {
   Answer read(const Reader& reader, Session& session, const Acknowledged& row);
   // Nullopt after the deadline, and at the end of the run.
   std::optional<Acknowledged> next_row(Reader& reader, SteadyTime deadline = SteadyTime::max());
-  bool primary_has_changed() const;
 
   const Machines& machines_;
   const Writers& direct_;
-  SteadyTime handed_over_ = std::chrono::steady_clock::now();
   std::mutex mutex_;  // guards everything below
   std::condition_variable announced_;
   bool ended_ = false;

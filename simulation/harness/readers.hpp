@@ -1,5 +1,5 @@
-// Clients that read at every node. Rows must not vanish, and an old primary must stop answering
-// soon.
+// Clients that read at every node. Rows must not vanish, and no port of the primary may give an old
+// value.
 #pragma once
 
 #include <atomic>
@@ -8,6 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "simulation/harness/containers/postgres.hpp"
+#include "simulation/harness/result.hpp"
 #include "simulation/harness/writers.hpp"
 
 namespace fluxpg::harness {
@@ -20,19 +22,29 @@ class Readers {
   Readers& operator=(const Readers&) = delete;
   void stop();
 
-  std::vector<std::string> violations() const;  // sessions that saw rows vanish
-  // How long a node still answered as primary after another node had acknowledged rows.
-  Duration stale() const;
+  // Moves the counts and violations since the last call into the result.
+  void hand_over(Result& result);
 
  private:
-  void read(std::size_t node);
+  // One for each node and port.
+  struct Reader {
+    std::size_t node = 0;
+    int port = 0;
+    std::size_t answers = 0;
+    std::vector<SteadyTime> old = {};  // when the reads began that lacked an acknowledged row
+  };
+
+  void run(Reader& reader);
+  // Both return false if the session is lost.
+  bool read_last_row(Reader& reader, Session& session);
+  bool count_rows(const Reader& reader, Session& session, std::uint64_t& seen);
 
   const Machines& machines_;
   const Writers& writers_;
   std::atomic<bool> ended_{false};
-  mutable std::mutex mutex_;
+  std::mutex mutex_;  // guards the readers' counts, and the violations
+  std::vector<Reader> readers_;
   std::vector<std::string> violations_;
-  Duration stale_{};
   std::vector<std::thread> threads_;
 };
 

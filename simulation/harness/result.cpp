@@ -66,7 +66,6 @@ Json json_of(const std::optional<CrossReads>& reads) {
   return {{"answered", reads->answered.reads},
           {"local", reads->answered.local},
           {"old", reads->old},
-          {"excused", reads->excused},
           {"between_faults", reads->calm.reads},
           {"local_between_faults", reads->calm.local},
           {"in_transactions", reads->in_transactions.reads},
@@ -112,6 +111,8 @@ std::string to_json(const Result& result) {
               {"write_outage_s", tenths(result.write_outage)},
               {"application_outage_s", tenths(result.application_outage)},
               {"voters_back_s", json_of(result.voters_back)},
+              {"reads", result.reads},
+              {"old_values", result.old_values},
               {"stale_reads_s", tenths(result.stale_reads)},
               {"cross_reads", json_of(result.cross_reads)},
               {"clusters", result.clusters},
@@ -164,8 +165,7 @@ std::string to_text(const FailoverParts& parts) {
 std::string to_text(const CrossReads& reads) {
   std::ostringstream out;
   out << reads.answered.reads << " reads of another node's rows, " << reads.answered.local
-      << " of them local; " << reads.old << " old, and " << reads.excused
-      << " more from a cut-off primary; between the faults, "
+      << " of them local; " << reads.old << " old; between the faults, "
       << 100 * reads.calm.local / std::max<std::size_t>(reads.calm.reads, 1) << " % of "
       << reads.calm.reads << " single reads beside a standby were local; "
       << reads.in_transactions.local << " of " << reads.in_transactions.reads
@@ -187,9 +187,8 @@ std::string to_text(const Result& result) {
       << result.acknowledged << " rows acknowledged, "
       << (result.lost ? std::to_string(*result.lost) + " of them lost" : "not compared")
       << "; no write for " << in_seconds(result.write_outage) << " at most, through port 5433 for "
-      << in_seconds(result.application_outage);
-  if (result.stale_reads > Duration{})
-    out << "; a former primary answered reads for " << in_seconds(result.stale_reads);
+      << in_seconds(result.application_outage)
+      << "; " << result.reads << " reads, " << result.old_values << " of them old";
   if (result.cross_reads)
     out << "\n  " << to_text(*result.cross_reads);
   for (const FailoverParts& parts : result.failovers)

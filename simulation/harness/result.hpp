@@ -21,13 +21,11 @@ struct CrossReads {
   // Single reads at the nodes of standbys between the faults, also those that failed.
   ReadShare calm;
   std::size_t old = 0;      // violations
-  std::size_t excused = 0;  // old values from a primary that was replaced
   void operator+=(const CrossReads& more) {
     answered += more.answered;
     in_transactions += more.in_transactions;
     calm += more.calm;
     old += more.old;
-    excused += more.excused;
   }
 };
 
@@ -44,7 +42,9 @@ struct Result {
   // The longest time in which not all etcd voters worked; nullopt: one did not work at the end.
   std::optional<Duration> voters_back = Duration{};
   Duration answered{};       // when the last expectation with `after` was decided
-  Duration stale_reads{};    // how long an old primary still answered
+  std::size_t reads = 0;  // answers at the ports 5432, 5433 and 6432
+  std::size_t old_values = 0;  // those of them that lacked an acknowledged row
+  Duration stale_reads{};    // the longest time from the first to the last of them at one port
   std::size_t clusters = 0;  // etcd clusters with a leader at the end
   std::size_t voters = 0;    // in etcd's member list at the end
   std::vector<FaultRecord> faults;

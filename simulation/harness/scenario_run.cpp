@@ -141,7 +141,6 @@ class Stage {
     if (const auto claim = oracle_->take_violation())
       result.violations.push_back("before the scenario, " + *claim);
     const auto failovers_before = std::ssize(observer_->failovers());
-    const Duration stale_before = readers_->stale();
     TimelineRecorder recorder(machines_, *observer_, *writers_);
     const auto say = [this](const std::string& line) { tell(line); };
     const auto record = [&] { recorder.look(Clock::now() - began_); };
@@ -167,11 +166,9 @@ class Stage {
       readers_->stop();
       writers_->stop();
     }
-    for (const std::string& violation : readers_->violations())
-      result.violations.push_back(violation);
+    readers_->hand_over(result);
     if (cross_)
       judge_cross_reads(result);
-    result.stale_reads = readers_->stale() - stale_before;
     auto acknowledged = writers_->acknowledged();
     for (const Acknowledged& row : applications_->acknowledged())
       acknowledged.push_back(row);

@@ -108,6 +108,11 @@ std::optional<std::size_t> Writers::primary() const {
   return acknowledged_.back().node;
 }
 
+std::optional<Acknowledged> Writers::last() const {
+  const std::lock_guard lock(mutex_);
+  return acknowledged_.empty() ? std::nullopt : std::optional(acknowledged_.back());
+}
+
 SteadyTime Writers::last_row() const {
   const std::lock_guard lock(mutex_);
   return acknowledged_.empty() ? SteadyTime() : acknowledged_.back().at;

@@ -46,6 +46,7 @@ class Writers {
   std::vector<SteadyTime> unanswered() const;  // writes without an answer; they may have succeeded
   // The node that acknowledged the last row, if that was less than two seconds ago.
   std::optional<std::size_t> primary() const;
+  std::optional<Acknowledged> last() const;
   SteadyTime last_row() const;  // the clock's zero if there is none
   // The longest time without an acknowledged row between `begin` and `end`.
   Duration longest_outage(SteadyTime begin, SteadyTime end) const;
