@@ -11,7 +11,8 @@
 //
 //   module.c
 //   session.c        the connection of a pool's session
-//   reads/           reads that are never stale, on a standby and on the primary
+//   reads/           local reads
+//   leases/          what all leases share, and the primary's own
 //   pool/            a client's state
 //   commits.c, ...   what each server does, with or without a pool
 //   common/          hooks, shared memory and other tools
@@ -26,6 +27,9 @@
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/version.h"
+#include "database/extension/leases/leadership.h"
+#include "database/extension/leases/leases.h"
+#include "database/extension/leases/own_lease.h"
 #include "database/extension/parts.h"
 #include "database/extension/pool/free_sessions.h"
 #include "database/extension/pool/logins.h"
@@ -33,9 +37,6 @@
 #include "database/extension/pool/volatile_data.h"
 #include "database/extension/pool_certificate.h"
 #include "database/extension/reads/alterations.h"
-#include "database/extension/reads/leadership.h"
-#include "database/extension/reads/leases.h"
-#include "database/extension/reads/own_lease.h"
 #include "database/extension/reads/streams.h"
 #include "database/extension/reads/waits.h"
 

@@ -53,8 +53,8 @@ bool Readers::read_last_row(Reader& reader, Session& session) {
   // A standby may be behind at its own port. The other two ports must not lead to one.
   const std::string may_be_old = reader.port == Ports::kPostgres ? "pg_is_in_recovery()" : "false";
   const std::string question = "SELECT " + may_be_old + " OR EXISTS (SELECT FROM " +
-                               Writers::kTable + " WHERE writer = " +
-                               std::to_string(last->row.first) +
+                               Writers::kTable +
+                               " WHERE writer = " + std::to_string(last->row.first) +
                                " AND number = " + std::to_string(last->row.second) + ")";
   const SteadyTime asked = std::chrono::steady_clock::now();
   const Answer answer = session.ask(question, kReadPatience);

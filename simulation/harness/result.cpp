@@ -187,8 +187,8 @@ std::string to_text(const Result& result) {
       << result.acknowledged << " rows acknowledged, "
       << (result.lost ? std::to_string(*result.lost) + " of them lost" : "not compared")
       << "; no write for " << in_seconds(result.write_outage) << " at most, through port 5433 for "
-      << in_seconds(result.application_outage)
-      << "; " << result.reads << " reads, " << result.old_values << " of them old";
+      << in_seconds(result.application_outage) << "; " << result.reads << " reads, "
+      << result.old_values << " of them old";
   if (result.cross_reads)
     out << "\n  " << to_text(*result.cross_reads);
   for (const FailoverParts& parts : result.failovers)

@@ -20,7 +20,7 @@ struct CrossReads {
   ReadShare in_transactions;  // a part of `answered`
   // Single reads at the nodes of standbys between the faults, also those that failed.
   ReadShare calm;
-  std::size_t old = 0;      // violations
+  std::size_t old = 0;  // violations
   void operator+=(const CrossReads& more) {
     answered += more.answered;
     in_transactions += more.in_transactions;
@@ -41,12 +41,12 @@ struct Result {
   std::size_t seconds_with_rows = 0;  // the seconds in which a row was acknowledged
   // The longest time in which not all etcd voters worked; nullopt: one did not work at the end.
   std::optional<Duration> voters_back = Duration{};
-  Duration answered{};       // when the last expectation with `after` was decided
-  std::size_t reads = 0;  // answers at the ports 5432, 5433 and 6432
+  Duration answered{};         // when the last expectation with `after` was decided
+  std::size_t reads = 0;       // answers at the ports 5432, 5433 and 6432
   std::size_t old_values = 0;  // those of them that lacked an acknowledged row
-  Duration stale_reads{};    // the longest time from the first to the last of them at one port
-  std::size_t clusters = 0;  // etcd clusters with a leader at the end
-  std::size_t voters = 0;    // in etcd's member list at the end
+  Duration stale_reads{};      // the longest time from the first to the last of them at one port
+  std::size_t clusters = 0;    // etcd clusters with a leader at the end
+  std::size_t voters = 0;      // in etcd's member list at the end
   std::vector<FaultRecord> faults;
   std::vector<FailoverParts> failovers;
   std::optional<CrossReads> cross_reads;  // with LOCAL_READS=on

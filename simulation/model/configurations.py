@@ -146,6 +146,8 @@ TIMELINES = Model(
     meanings={"acked": "an acknowledged commit is lost"},
 )
 
+OWN_LEASE = "-DOWN_LEASE -DFAILOVER -DNO_OWN_FLUSH -DASKS=1"
+
 LEASES = Model(
     quick={
         "safe-renewals": "",
@@ -153,6 +155,7 @@ LEASES = Model(
         "safe-failover": "-DASYNC -DFAILOVER -DASKS=1",
         "safe-logins-restarts": "-DLOGINS -DASYNC -DSTANDBY_RESTARTS -DPRIMARY_RESTARTS -DASKS=1",
         "safe-logins-failover": "-DLOGINS -DFAILOVER -DASKS=1",
+        "safe-own-lease": OWN_LEASE,
     },
     big={
         "safe-two-commits": "-DASYNC -DASKS=1 -DCOMMITS=2",
@@ -190,8 +193,13 @@ LEASES = Model(
         "standby-checks-once": "-DASKS=1 -DLOGINS -DSTANDBY_CHECKS_ONCE",
         "primary-checks-once": "-DASKS=1 -DLOGINS -DPRIMARY_CHECKS_ONCE",
         "look-up-not-shown": "-DASKS=1 -DLOGINS -DLOOK_UP_NOT_SHOWN",
+        "own-lease-timed-from-the-answer": f"{OWN_LEASE} -DTIMED_FROM_ANSWER",
+        "own-lease-without-quorum": f"{OWN_LEASE} -DNO_QUORUM",
+        "own-lease-is-not-waited-out": f"{OWN_LEASE} -DNO_PAUSE_AT_PROMOTION",
+        "own-leader-key-is-a-lease": f"{OWN_LEASE} -DKEY_IS_A_LEASE",
     },
     meanings={
+        "is_outdated": "L8: a replaced primary gives an old value",
         "proved>=": "L6: a look-up finds the old secret",
         "proved!=": "L6: the old password still works",
         "proved==": "L7: the primary ends a client that has proved the new password",

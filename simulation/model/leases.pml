@@ -12,7 +12,8 @@
  *
  * -DSTANDBY_RESTARTS, -DPRIMARY_RESTARTS and -DFAILOVER allow that fault once. -DASYNC
  * allows asynchronous commits. With -DLOGINS the first commit changes a password, and the client logs in
- * instead of reading. All other names in #ifdef are mutants.
+ * instead of reading. With -DOWN_LEASE the leases are the old primary's own, and the client reads there.
+ * All other names in #ifdef are mutants.
  */
 #ifndef LEASE
 #define LEASE 2                         /* ticks */
@@ -302,7 +303,40 @@ end:
 #define MAY_READ      (lease > 0 && SAME_RECEIVER && HAS_FLUSHED && HAS_POSITION && HAS_SHOWN)
 #define HIDES_NOTHING (!HIDES(0) && !HIDES(COMMITS - 1))
 
-#ifndef LOGINS
+#ifdef OWN_LEASE
+
+/* ---- A statement at the old primary ---- */
+
+bool waits, has_evidence;
+bool is_outdated;                       /* the new primary had acknowledged a commit when the statement arrived */
+byte covered;                           /* the asks whose lease had not ended by then */
+bool has_seen_key;
+
+#define IS_CONFIRMED(a) (ask[a].stage != 0 && ask[a].stage != Sent && ask[a].stage != Written)
+#define SERVES(a)       ((covered & BIT(a)) && IS_CONFIRMED(a))
+
+/* The leader key is the old primary's until the promotion at the latest. */
+active proctype Statement() {
+end:
+  do
+  :: d_step { (!waits) ->
+       waits = true; is_outdated = ((acked & NEW_BIT) != 0); has_evidence = (lease > 0);
+#ifndef KEY_IS_A_LEASE
+       has_seen_key = false;
+#endif
+       for (i : 0 .. ASKS - 1) {
+         if :: (ask[i].record == 0 || ask[i].listed > 0) -> covered = covered | BIT(i) :: else fi
+       }
+       skip
+     }
+  :: d_step { (!promoted) -> has_seen_key = true }
+  :: d_step { (waits && (has_evidence || has_seen_key || SERVES(0) || SERVES(ASKS - 1))) ->
+       assert(!is_outdated);
+       waits = false; has_evidence = false; covered = 0
+     }
+  od
+}
+#elif !defined(LOGINS)
 inline note_shown(shown) {
   for (j : 0 .. ASKS - 1) {
     if :: (ask[j].stage != 0 && ask[j].stage != Over) -> ask[j].shown_since = MAX(ask[j].shown_since, shown) :: else fi

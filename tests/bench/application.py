@@ -35,6 +35,7 @@ CALLERS = {"logins": ["-C", "-t100"], "200_clients": ["-c200", "-t50"]}
 RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
            "selects_on_plain_postgresql": ("transactions a second", None), "selects_at_the_primary": ("of plain PostgreSQL", None),
            "selects_through_another_node": ("of plain PostgreSQL", None), "selects_through_a_pool": ("of plain PostgreSQL", None),
+           **{f"writes_at_port_{port}": ("transactions a second", None) for port in (5433, 6432)},
            **{f"pool_with_{name}": ("transactions a second", None) for name in POOL_LOADS},
            **{f"{name}_function_with_{callers}": ("calls a second", None) for name in FUNCTIONS for callers in CALLERS},
            "pool_with_60_preparing_clients": ("transactions a second", None),
@@ -97,6 +98,15 @@ def selects(cluster, options):
         yield "selects_on_plain_postgresql", plain
         for name, node, port in (("at_the_primary", primary, 5432), ("through_another_node", other, 5433), ("through_a_pool", other, 6432)):
             yield "selects_" + name, rate(node.address, port) / plain
+
+
+def writes(cluster, options):
+    """pgbench's own transactions at a standby's ports."""
+    run("pgbench", "-i", "-s8", "-h", cluster.primary().address, env=APP_ENVIRONMENT)
+    for port in (5433, 6432) * options.select_rounds:
+        output = run("pgbench", "-c8", f"-T{options.select_seconds}", "-p", port, "-h", cluster.standbys()[0].address,
+                     env=APP_ENVIRONMENT).stdout
+        yield f"writes_at_port_{port}", float(re.search(r"tps = ([\d.]+)", output)[1])
 
 
 def pool(cluster, options):
@@ -170,14 +180,14 @@ def crowd(cluster, _):
         with contextlib.suppress(*NOT_YET):
             return at_end.enter_context(node.connect(port=6432, **APP))
 
-    def writes(session):
+    def inserts(session):
         with contextlib.suppress(*NOT_YET):
             return session.sql("INSERT INTO t VALUES (1) RETURNING true")
 
     node = cluster.standbys()[0]
     with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(1000) as threads:
         sessions = list(filter(None, map(connect, range(1000))))
-        served = list(threads.map(writes, sessions)).count(True)
+        served = list(threads.map(inserts, sessions)).count(True)
     yield "unserved_of_1000_clients", 1000 - served  # the sessions have ended, as select() cannot wait for those of two clusters
 
 
@@ -210,7 +220,7 @@ def five(cluster, options):
     yield from idle(cluster, options)
 
 
-PARTS = {part.__name__: part for part in (idle, selects, pool, functions, statements, crowd, kills, switchovers, five)}
+PARTS = {part.__name__: part for part in (idle, selects, writes, pool, functions, statements, crowd, kills, switchovers, five)}
 
 
 def start_cluster(image, variables, at_end):

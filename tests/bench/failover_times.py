@@ -23,10 +23,10 @@ from releases import LAST_RELEASE, released_image  # noqa: E402
 
 HARNESS = pathlib.Path(os.environ.get("FLUXPG_BUILD", HERE.parents[1] / "build")) / "bin/fluxpg-harness"
 # Seconds. In this order the rows need the fewest clusters, and the first round meets a new one.
-GOALS = {"new-primary": 5, "long-reader": 5, "postgres-killed": 4, "all-restart": 6, "killed": 2, "serializable": 5,
+GOALS = {"new-primary": 5, "long-reader": 5, "postgres-killed": 4, "all-restart": 6, "killed": 2, "cut-off": 5, "serializable": 5,
          "local-reads": 3, "two-of-five": 5, "bad-links": 8, "flux": 5}
 WITH_EXPIRY = ("killed", "flux")
-INTERRUPTED = 130
+VIOLATION, INTERRUPTED = 1, 130
 
 
 def read_options():
@@ -102,7 +102,8 @@ def main():
     released = {}
     if options.beside_release and code != INTERRUPTED:
         code_of_release, released = play(scenarios, options, LAST_RELEASE)
-        code = code or code_of_release
+        # The table shows the release's failed rounds, but they are no fault of this checkout.
+        code = code or (0 if code_of_release == VIOLATION else code_of_release)
     table = ["| No writes for | Rounds | Median | Longest | Goal | Through 5433 | `FAILOVER=expiry` | Last release "
              "| Parts of the median round |", "|---" * 9 + "|"]
     for row, text in scenarios.items():
@@ -118,7 +119,11 @@ def main():
                  in_brief(results[row + "-expiry"]), in_brief(before),
                  ", ".join(f"{name} {time:.1f}" for name, time in parts.items())]
         table.append("| " + " | ".join(cells) + " |")
-    print("", *table, sep="\n")
+    print("", *table, "", sep="\n")
+    for whose, played in (("This image", results), ("The last release", released)):
+        if rounds := [each for of_row in played.values() for each in of_row]:
+            reads, old = (sum(each[field] for each in rounds) for field in ("reads", "old_values"))
+            print(f"{whose} gave {old} old values in {reads} reads.")
     return code
 
 

@@ -53,9 +53,11 @@ def timeline(primary):
 
 
 def wal_rests(primary, seconds):
-    before = primary.sql("SELECT pg_current_wal_insert_lsn()")
+    """Asks through the socket, because the primary renews its lease in the WAL for a minute after each client at a port."""
+    ask = ("psql", "-Upostgres", "-Atc", "SELECT pg_current_wal_insert_lsn()")
+    before = primary.exec(*ask).stdout
     time.sleep(seconds)
-    return primary.sql("SELECT pg_current_wal_insert_lsn()") == before
+    return primary.exec(*ask).stdout == before
 
 
 @contextlib.contextmanager

@@ -86,6 +86,76 @@
       text: await_old_leases();
       becomes: ''
 
+- name: statement-needs-evidence
+  test: containers/healing/test_own_lease.py::test_replaced_primary_refuses_each_way_to_read
+  changes:
+    - file: database/extension/leases/leadership.c
+      text: '!knows_without_etcd(arrived)'
+      becomes: false
+
+- name: utility-needs-evidence
+  test: containers/healing/test_own_lease.py::test_replaced_primary_refuses_each_way_to_read
+  changes:
+    - file: database/extension/leases/leadership.c
+      text: '!IsA(utility->statement, TransactionStmt)'
+      becomes: false
+
+- name: error-needs-evidence
+  test: containers/healing/test_own_lease.py::test_replaced_primary_refuses_each_way_to_read
+  changes:
+    - file: database/extension/leases/leadership.c
+      text: type == PqMsg_ErrorResponse
+      becomes: false
+
+- name: name-alone-is-no-program
+  test: containers/healing/test_own_lease.py::test_replaced_primary_refuses_each_way_to_read
+  changes:
+    - file: database/extension/leases/leadership.c
+      text: strcmp(port->user_name, "postgres") == 0
+      becomes: true
+
+- name: own-lease-needs-quorum
+  test: containers/healing/test_own_lease.py::test_replaced_primary_refuses_each_way_to_read
+  changes:
+    - file: database/extension/leases/confirmations.c
+      text: quorum_has_flushed(record)
+      becomes: true
+
+- name: own-lease-is-waited-out
+  test: containers/healing/test_own_lease.py::test_new_primary_waits_until_the_lease_is_over
+  changes:
+    - file: database/extension/leases/confirmations.c
+      text: else if (`StandbyMode`)
+      becomes: false
+
+- name: own-lease-begins-before-its-record
+  test: containers/healing/test_own_lease.py::test_late_confirmation_gives_no_new_lease
+  changes:
+    - file: database/extension/leases/own_lease.c
+      text: asked + USABLE_FOR
+      becomes: boot_time() + USABLE_FOR
+
+- name: lone-primary-needs-no-lease
+  test: containers/healing/test_own_lease.py::test_primary_that_needs_no_standby_needs_no_lease
+  changes:
+    - file: database/extension/leases/leadership.c
+      text: needs_no_standby()
+      becomes: false
+
+- name: leader-key-is-evidence
+  test: containers/healing/test_replaced_primary.py::test_primary_answers_while_its_standbys_confirm_nothing
+  changes:
+    - file: database/extension/leases/leadership.c
+      text: return `has_key`;
+      becomes: false
+
+- name: closed-question-is-no-evidence
+  test: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
+  changes:
+    - file: database/extension/leases/leader_key.c
+      text: read(question, &yes, sizeof(yes)) == sizeof(yes)
+      becomes: read(question, &yes, sizeof(yes)) >= 0
+
 - name: read-awaits-replay
   test: containers/ports/test_local_reads.py::test_late_standby_costs_no_answer
   changes:

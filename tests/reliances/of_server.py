@@ -102,6 +102,19 @@ def check_old_lease(rig):
     assert time.monotonic() - began >= contract.LEASE_MS / 1000
 
 
+def check_own_lease(rig):
+    """A worker can be registered in the hook for shared memory, and a session can wait while it sends an error."""
+    rig.start_cluster(has_leader_key=False)
+    reader, failing = rig.connect(), rig.connect()
+    with rig.without_wal("standby"):
+        time.sleep(contract.LEASE_MS / 1000)
+        reader.begin("TABLE t")
+        failing.begin("TABLE missing")
+        assert is_silent(reader) and is_silent(failing)
+    expect(reader.result(), [["1"]])
+    expect(outcome(failing.result), "42P01")
+
+
 def check_new_timeline(rig):
     """A WAL receiver calls the functions in WalReceiverFunctions to learn of a new timeline, and to stream it."""
     rig.start_cluster(standbys=("standby", "other"), quorum=2)

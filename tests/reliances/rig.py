@@ -139,7 +139,7 @@ class Rig(contextlib.ExitStack):
     def __enter__(self):
         os.mkdir("rig")
         self.callback(shutil.rmtree, "rig")
-        for file in (contract.SERVER_MESSAGES, contract.LOCAL_READS_MARK):
+        for file in (contract.SERVER_MESSAGES, contract.LOCAL_READS_MARK, contract.LEADER_KEY_SOCKET):
             pathlib.Path(file).unlink(missing_ok=True)
         return super().__enter__()
 
@@ -169,9 +169,24 @@ class Rig(contextlib.ExitStack):
         self._start_new(name, settings)
         self.sql(SCHEMA, name)
 
-    def start_cluster(self, standbys=("standby",), quorum=1):
+    def _confirm_leader_key(self):
+        """Tells the module what Patroni would, so that the primary answers while its standbys do not."""
+        def confirm():
+            while not has_ended.is_set():
+                with contextlib.suppress(OSError), listener.accept()[0] as question:
+                    question.send(b"y")
+
+        listener = self.enter_context(socket.create_server(contract.LEADER_KEY_SOCKET, family=socket.AF_UNIX))
+        listener.settimeout(0.1)
+        has_ended = threading.Event()
+        self.callback(has_ended.set)
+        threading.Thread(target=confirm).start()
+
+    def start_cluster(self, standbys=("standby",), quorum=1, has_leader_key=True):
         """A primary that gives leases for local reads, and its synchronous standbys."""
         pathlib.Path(contract.LOCAL_READS_MARK).touch()
+        if has_leader_key:
+            self._confirm_leader_key()
         self.start_primary()
         for name in standbys:
             run("pg_basebackup", "--no-sync", "--checkpoint=fast", "--write-recovery-conf", "--create-slot", f"--slot={name}",

@@ -16,9 +16,9 @@
 
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/shared_memory.h"
+#include "database/extension/leases/leases.h"
 #include "database/extension/pool/locks.h"
 #include "database/extension/reads/alterations.h"
-#include "database/extension/reads/leases.h"
 
 #define PLACES 65536
 

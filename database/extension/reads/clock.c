@@ -11,8 +11,8 @@
 
 #include "utils/timestamp.h"
 
+#include "database/extension/leases/leases.h"
 #include "database/extension/reads/clock.h"
-#include "database/extension/reads/leases.h"
 #include "database/messages.h"
 
 // What follow_primary_clock() adds to the slowed boot_time(); 0 in all other sessions. It is one

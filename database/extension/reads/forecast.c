@@ -8,9 +8,9 @@
 
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
+#include "database/extension/leases/leases.h"
 #include "database/extension/reads/forecast.h"
 #include "database/extension/reads/functions.h"
-#include "database/extension/reads/leases.h"
 #include "database/extension/reads/rules.h"
 #include "database/extension/traffic.h"
 

@@ -19,11 +19,11 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/common/shared_memory.h"
 #include "database/extension/common/standbys.h"
+#include "database/extension/leases/confirmations.h"
+#include "database/extension/leases/leases.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/reads/clock.h"
-#include "database/extension/reads/confirmations.h"
 #include "database/extension/reads/grants.h"
-#include "database/extension/reads/leases.h"
 #include "database/extension/reads/settings_digest.h"
 
 static const PQcommMethods* socket_below;

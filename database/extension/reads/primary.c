@@ -10,10 +10,10 @@
 #include "libpq/pqformat.h"
 #include "libpq/protocol.h"
 
+#include "database/extension/leases/leases.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/statements.h"
 #include "database/extension/reads/clock.h"
-#include "database/extension/reads/leases.h"
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/rules.h"
 #include "database/extension/reads/settings_digest.h"

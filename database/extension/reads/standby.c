@@ -19,6 +19,7 @@
 #include "utils/timeout.h"
 
 #include "database/extension/common/hooks.h"
+#include "database/extension/leases/leases.h"
 #include "database/extension/pool/caches.h"
 #include "database/extension/pool/cursors.h"
 #include "database/extension/pool/entries.h"
@@ -32,7 +33,6 @@
 #include "database/extension/pool/settings.h"
 #include "database/extension/pool/statements.h"
 #include "database/extension/reads/clock.h"
-#include "database/extension/reads/leases.h"
 #include "database/extension/reads/overrides.h"
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/refusals.h"

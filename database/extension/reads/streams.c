@@ -5,7 +5,7 @@
 // random number, and sends it at its login. A lease names that number, and the standby uses the
 // lease only while its WAL receiver still has it.
 //
-// This file also gives confirmations.c the standby's replay, and the primary's news of its standbys.
+// It also tells leases/confirmations.c of each replayed record, and of each reply of a standby.
 #include <postgres.h>
 
 #include "access/xlog_internal.h"
@@ -17,8 +17,8 @@
 #include "storage/ipc.h"
 
 #include "database/extension/common/connection.h"
-#include "database/extension/reads/confirmations.h"
-#include "database/extension/reads/leases.h"
+#include "database/extension/leases/confirmations.h"
+#include "database/extension/leases/leases.h"
 #include "database/extension/reads/streams.h"
 
 #define RECEIVER_OPTION "-c fluxpg.receiver="

@@ -32,8 +32,8 @@
 
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
+#include "database/extension/leases/leases.h"
 #include "database/extension/pool/locks.h"
-#include "database/extension/reads/leases.h"
 #include "database/extension/reads/waits.h"
 
 // A holder that delays a commit gets no new lease for a time, which doubles if it happens again.

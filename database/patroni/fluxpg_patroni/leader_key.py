@@ -1,4 +1,4 @@
-"""Tells the sessions of PostgreSQL whether etcd has this node's leader key. database/extension/reads/leadership.c says why they ask.
+"""Tells the sessions of PostgreSQL whether etcd has this node's leader key. database/extension/leases/leadership.c says why they ask.
 
 To connect is to ask. The answer is one byte for "yes", and the end of the connection in any case.
 """

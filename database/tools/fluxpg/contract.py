@@ -108,7 +108,7 @@ OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
 CORES = "/run/fluxpg-cores"  # the numbers of the clients' cores: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
 POSTGRES_LOG_PIPE = f"{POSTGRES_RUN}/log-pipe"  # leads to postgres.out.log: see database/extension/postgres-with-module
-LEADER_KEY_SOCKET = f"{POSTGRES_RUN}/leader-key"  # where the module asks Patroni: see database/extension/reads/leader_key.c
+LEADER_KEY_SOCKET = f"{POSTGRES_RUN}/leader-key"  # where the module asks Patroni: see database/extension/leases/leader_key.c
 SERVER_MESSAGES = f"{POSTGRES_RUN}/testimony.jsonl"
 UPGRADE_STOP = f"{POSTGRES_RUN}/upgrade-stop"  # while this file is locked, a Patroni that stops keeps the leader key
 

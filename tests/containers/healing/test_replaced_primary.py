@@ -1,6 +1,7 @@
 """A primary that was replaced gives no old value at any of its ports, and one that was not goes on answering."""
 import contextlib
 import threading
+import time
 
 import pytest
 
@@ -164,24 +165,26 @@ def test_reads_need_neither_patroni_nor_the_daemon_while_standbys_stream(cluster
     assert primary.exec("sh", "-c", script).stdout.split() == ["1"]
 
 
-def test_outdated_check_leads_no_client_to_a_former_primary(cluster):
-    """Without its daemon, as without etcd, HAProxy goes by its checks. Here their results stay as they were."""
-    def haproxy(command):
-        return old.exec("python3", "-c", ASK_HAPROXY, command).stdout
+def test_outdated_check_leads_no_client_to_a_standby(cluster):
+    """Without its daemon, as without etcd, HAProxy goes by its checks. Here these say that a standby is the primary."""
+    def haproxy(*commands):
+        return standby.exec("python3", "-c", ASK_HAPROXY, ";".join(commands)).stdout
 
-    def checks_fail():
-        return sum(line.startswith("is_primary,") and "L7STS" in line for line in haproxy("show stat").splitlines())
+    def checks(result):
+        return [line.split(",")[1] for line in haproxy("show stat").splitlines() if line.startswith("is_primary,") and result in line]
 
-    old, others = cluster.primary(), cluster.standbys()
-    old.exec("supervisorctl", "stop", "updater")
+    primary, standby = cluster.primary(), cluster.standbys()[0]
+    standby.exec("supervisorctl", "stop", "updater")
     try:
-        wait_until("HAProxy goes by its checks", lambda: checks_fail() == len(others) and reads_at_all_ports(old))
-        haproxy(";".join(f"disable health is_primary/{name}" for name in ["own", *(f"node{n}" for n in range(1, 32))]))
-        cluster.switch_over(others[0])
-        wait_until("it has become a standby", lambda: old.sql("SELECT pg_is_in_recovery()"))
+        wait_until("HAProxy goes by its checks", lambda: "own" in checks("L7STS") and checks("L7OK"))
+        assert reads_at_all_ports(standby)
+        haproxy(*(f"disable health is_primary/{name}" for name in checks("L7OK")),
+                f"set server is_primary/own check-addr {primary.address} port 8008")
+        wait_until("its own server passes", lambda: "own" in checks("L7OK"))
+        time.sleep(3)  # HAProxy ends the sessions at the real primary
         for port in (5433, 6432):
-            with contextlib.suppress(*NOT_YET):
-                assert not old.sql("SELECT pg_is_in_recovery()", port=port, timeout=5, **APP)
+            with pytest.raises(NOT_YET):
+                standby.sql("TABLE counter", port=port, timeout=5, **APP)
     finally:
-        old.stop()
-        old.start()
+        standby.kill()
+        standby.start()

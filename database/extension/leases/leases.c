@@ -1,4 +1,4 @@
-// Holds the shared memory of local reads. waits.c explains why they are never stale.
+// Holds the shared memory of the leases. reads/waits.c explains why local reads are never stale.
 #include <postgres.h>
 
 #include <time.h>
@@ -8,7 +8,7 @@
 #include "miscadmin.h"
 
 #include "database/extension/common/shared_memory.h"
-#include "database/extension/reads/leases.h"
+#include "database/extension/leases/leases.h"
 
 Leases* leases;
 bool gives_leases;

@@ -15,8 +15,8 @@
 #include "utils/wait_event.h"
 
 #include "database/extension/common/shared_memory.h"
-#include "database/extension/reads/confirmations.h"
-#include "database/extension/reads/own_lease.h"
+#include "database/extension/leases/confirmations.h"
+#include "database/extension/leases/own_lease.h"
 
 // The next primary's clock may be 5 % faster.
 #define USABLE_FOR (LEASE_LASTS - 50 * MILLISECOND)

@@ -8,7 +8,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "database/extension/reads/leader_key.h"
+#include "database/extension/leases/leader_key.h"
 
 pgsocket ask_for_leader_key(void) {
   const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = FLUXPG_LEADER_KEY_SOCKET};

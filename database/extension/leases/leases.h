@@ -47,8 +47,8 @@ typedef struct {
 typedef struct {
   // These outlast the restart after a crashed session, as the leases do.
   Holder holders[MOST_HOLDERS];
-  pg_atomic_uint64 last_lease_ends;  // of those that this server has given
-  pg_atomic_uint64 old_leases_end;   // of those that an earlier primary may have given
+  pg_atomic_uint64 last_lease_ends;         // of those that this server has given
+  pg_atomic_uint64 old_leases_end;          // of those that an earlier primary may have given
   pg_atomic_uint64 old_primary_lease_ends;  // of the one that it may have had itself
 
   slock_t lock;                // of the holders

@@ -24,10 +24,10 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/standbys.h"
-#include "database/extension/reads/leader_key.h"
-#include "database/extension/reads/leadership.h"
-#include "database/extension/reads/leases.h"
-#include "database/extension/reads/own_lease.h"
+#include "database/extension/leases/leader_key.h"
+#include "database/extension/leases/leadership.h"
+#include "database/extension/leases/leases.h"
+#include "database/extension/leases/own_lease.h"
 
 // Longer than an election of etcd. Patroni stops a primary that is cut off at about this time.
 #define PATIENCE_SECONDS 10
@@ -162,7 +162,8 @@ static bool is_of_cluster(const Port* port) {
   if (strcmp(port->user_name, "rewind") == 0 || strcmp(port->user_name, "replicator") == 0)
     return true;
   const char* name = port->application_name != NULL ? port->application_name : "";
-  const bool is_program = strcmp(name, FLUXPG_DAEMON_SESSION) == 0 || strstr(name, "Patroni") == name;
+  const bool is_program =
+      strcmp(name, FLUXPG_DAEMON_SESSION) == 0 || strstr(name, "Patroni") == name;
   return is_program && strcmp(port->user_name, "postgres") == 0;
 }
 

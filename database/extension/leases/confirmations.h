@@ -3,7 +3,7 @@
 
 #include "access/xlogreader.h"
 
-#include "database/extension/reads/leases.h"
+#include "database/extension/leases/leases.h"
 
 // Writes a record, and waits until a quorum has flushed it, and also the holder of this lease.
 // Without a holder, the lease is the primary's own. False if that has not happened by the deadline.

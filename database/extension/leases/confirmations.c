@@ -1,8 +1,8 @@
 // Tells the next primary of a lease, by an empty record in the WAL.
 //
 // A failover keeps all that a quorum has flushed. So the next primary replays the record, and does
-// so after the lease has begun. It then commits nothing for as long as a lease lasts: see waits.c.
-// A primary that is cut off gets no confirmation, and so no lease.
+// so after the lease has begun. It then commits nothing for as long as a lease lasts: see
+// reads/waits.c. A primary that is cut off gets no confirmation, and so no lease.
 #include <postgres.h>
 
 #include "access/xlog.h"
@@ -12,7 +12,7 @@
 #include "utils/wait_event.h"
 
 #include "database/extension/common/standbys.h"
-#include "database/extension/reads/confirmations.h"
+#include "database/extension/leases/confirmations.h"
 
 // The one byte of the record. A standby of 0.6.0 ignores it, and waits out both kinds in full.
 #define FOR_STANDBY 0
