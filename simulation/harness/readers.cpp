@@ -34,7 +34,7 @@ void Readers::stop() {
 void Readers::run(Reader& reader) {
   const auto& machine = machines_[reader.node];
   for (; !ended_; std::this_thread::sleep_for(kBetweenReads)) {
-    if (machine.init == 0)
+    if (machine.init == 0 || !writers_.last())
       continue;
     auto session = Session::open(machine.address(), kReadPatience, reader.port);
     std::uint64_t seen = 0;  // rows that this session has seen
@@ -47,15 +47,12 @@ void Readers::run(Reader& reader) {
 }
 
 bool Readers::read_last_row(Reader& reader, Session& session) {
-  const std::optional<Acknowledged> last = writers_.last();
-  if (!last)
-    return true;
+  const RowId last = writers_.last().value_or(Acknowledged{}).row;
   // A standby may be behind at its own port. The other two ports must not lead to one.
   const std::string may_be_old = reader.port == Ports::kPostgres ? "pg_is_in_recovery()" : "false";
   const std::string question = "SELECT " + may_be_old + " OR EXISTS (SELECT FROM " +
-                               Writers::kTable +
-                               " WHERE writer = " + std::to_string(last->row.first) +
-                               " AND number = " + std::to_string(last->row.second) + ")";
+                               Writers::kTable + " WHERE writer = " + std::to_string(last.first) +
+                               " AND number = " + std::to_string(last.second) + ")";
   const SteadyTime asked = std::chrono::steady_clock::now();
   const Answer answer = session.ask(question, kReadPatience);
   if (!answer.ok)

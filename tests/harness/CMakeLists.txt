@@ -95,4 +95,4 @@ set_tests_properties(Harness.RowsAreLostWithoutQuorumCommit PROPERTIES LABELS ha
 add_test(NAME Harness.RowsAreLostWithoutTheModule
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/without-module $<TARGET_FILE:fluxpg-harness> ${files}/failover/primary-isolated.yaml)
 set_tests_properties(Harness.RowsAreLostWithoutTheModule PROPERTIES LABELS harness TIMEOUT 1200
-  PASS_REGULAR_EXPRESSION "acknowledged rows are missing in the final database.*by a client that cancels and repeats")
+  PASS_REGULAR_EXPRESSION "an old value: at port.*acknowledged rows are missing in the final database.*by a client that cancels and repeats")
