@@ -150,7 +150,7 @@
       becomes: false
 
 - name: closed-question-is-no-evidence
-  test: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
+  test: containers/healing/test_own_lease.py::test_each_statement_needs_its_own_yes_from_patroni
   changes:
     - file: database/extension/leases/leader_key.c
       text: read(question, &yes, sizeof(yes)) == sizeof(yes)

@@ -9,10 +9,19 @@ from waiting import wait_until
 
 CLIENT = "PGHOST=127.0.0.1 PGPORT=5501 PGUSER=app PGDATABASE=postgres psql -Atq -v VERBOSITY=verbose"
 REFUSED = "57P03: this server may have been replaced as the primary"
+# The standby's first commit as the primary.
+REPLACE = "psql -p 5502 -q -o /dev/null -c 'SELECT pg_promote()' -c 'UPDATE t SET n = 2'"
 SETTINGS = "fsync = off\nautovacuum = off\nwal_receiver_status_interval = 1s"
 SCHEMA = """CREATE ROLE app LOGIN; CREATE ROLE rewind LOGIN; GRANT CREATE ON SCHEMA public TO app; SET ROLE app;
 CREATE TABLE t AS SELECT 1 AS n; CREATE SEQUENCE s; CREATE TYPE mood AS ENUM ('sad'); SELECT lo_from_bytea(7, 'old');
 CREATE FUNCTION latest() RETURNS int IMMUTABLE RETURN 1"""
+SAYS_YES_ONCE = """
+import socket
+from fluxpg.contract import LEADER_KEY_SOCKET
+patroni = socket.create_server(LEADER_KEY_SOCKET, family=socket.AF_UNIX)
+patroni.accept()[0].send(b"y")
+while True:
+    patroni.accept()[0].close()"""
 WAYS_TO_READ = {
     "query": "-c 'TABLE t'",
     "transaction": "-c BEGIN -c 'TABLE t'",
@@ -65,10 +74,6 @@ class Pair(Container):
         return self.position() != before
 
 
-# The standby's first commit as the primary.
-REPLACE = "psql -p 5502 -q -o /dev/null -c 'SELECT pg_promote()' -c 'UPDATE t SET n = 2'"
-
-
 @pytest.fixture
 def pair(image):
     with running(image, kind=Pair) as made:
@@ -113,6 +118,13 @@ def test_wait_ends_by_a_cancel_and_spares_the_cluster(pair):
     for login in ("host=/var/run/postgresql", "user=rewind", "user=postgres application_name=fluxpgd",
                   "user=postgres application_name=Patroni"):
         assert pair.shell(f"psql -h 127.0.0.1 -p 5501 -At -d 'dbname=postgres {login}' -c 'SELECT 1'") == "1"
+
+
+def test_each_statement_needs_its_own_yes_from_patroni(pair):
+    pair.shell("pg_ctl stop -m immediate -D new")
+    pair.shell(f"timeout 60 python3 -c '{SAYS_YES_ONCE}' > /dev/null 2>&1 &")
+    answers = pair.ask("-c 'TABLE t' -c 'TABLE t'").splitlines()
+    assert answers[0] == "1" and REFUSED in answers[1]
 
 
 def test_primary_that_needs_no_standby_needs_no_lease(pair):
