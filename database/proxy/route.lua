@@ -12,8 +12,11 @@ local WITHOUT_PRIMARY = 10 -- the sessions of a primary without successor end af
 local STEP = 0.02
 local PROBE_TAKES = 0.5
 local CANCEL_REQUEST = 80877102
+local ASKS_FOR_TLS, ASKS_FOR_GSS = string.pack(">I4I4", 8, 80877103), string.pack(">I4I4", 8, 80877104)
+local TLS_HANDSHAKE = 0x16 -- its first byte
 local SHORTEST_CANCEL, LONGEST_CANCEL = 16, 268 -- bytes. With protocol 3.2, the key has up to 256
 local LOGIN = string.pack(">I4I4", 27, 3 << 16) .. "user\0fluxpg_probe\0\0"
+local NEEDS_TLS = "an untrusted client must use TLS: connect with sslmode=require, or add the client's network to TRUSTED_NETWORKS"
 local ROLES = { -- by backend
   primary = "primary", primary_for_untrusted = "primary", pooled = "primary", logins = "primary", direct = "primary",
   replica = "reader", replica_for_untrusted = "reader", pool = "reader",
@@ -207,6 +210,25 @@ core.register_action("copy_cancel", { "tcp-req" }, function(txn, backend)
   end
 end, 1)
 core.register_converters("server_name", function(number) return names[tonumber(number)] end)
+
+-- Lifts the demand for TLS if no plain login can follow. PostgreSQL accepts each request for TLS, and then takes nothing but a handshake.
+core.register_action("check_opening", { "tcp-req" }, function(txn)
+  local opening = txn.req:data(0, 8) or ""
+  if opening == ASKS_FOR_GSS then
+    -- If PostgreSQL declined it, the client could go on in the clear.
+    txn.req:remove(0, 8)
+    txn.res:send("N")
+    opening = txn.req:data(0, 8) or ""
+  end
+  local cancels = opening:sub(5) == string.pack(">I4", CANCEL_REQUEST)
+  if opening == ASKS_FOR_TLS or opening:byte(1) == TLS_HANDSHAKE or cancels then txn:unset_var("sess.needs_tls") end
+end)
+
+-- The pool has the same sentence. With this code, a driver that tries a plain login first goes on with TLS.
+core.register_service("demand_tls", "tcp", function(applet)
+  local fields = "SFATAL\0VFATAL\0C28000\0M" .. NEEDS_TLS .. "\0\0"
+  applet:send(string.pack(">c1I4", "E", 4 + #fields) .. fields)
+end)
 
 -- The answer to a health check of this node: "yes", "no", or "unknown" if Patroni must answer.
 core.register_converters("has_role", function(path)

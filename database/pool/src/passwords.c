@@ -1,4 +1,4 @@
-// Limits what guessing passwords can cost, and how fast an untrusted client can guess.
+// Limits what guessing passwords can cost, and how an untrusted client may log in.
 //
 // PgBouncer would make a user and a pool for each name that it looks up, and keep them. So guessed
 // names would cost memory, and time in each turn of its loop. Here nothing of a login is kept until
@@ -15,6 +15,23 @@ struct Guesses {
   usec_t since;
   int count;
 };
+
+// ---- TLS ----
+
+// PgBouncer would apply the same rules only after it has looked the role up, and give no reason.
+// database/proxy/route.lua has the same sentence for the other ports.
+bool may_begin_login(PgSocket* client) {
+  if (cf_max_sessions == 0 || parsed_hba == NULL || pga_family(&client->remote_addr) != AF_INET)
+    return true;
+  const struct HBARule* rule = hba_eval(parsed_hba, &client->remote_addr, client->sbuf.tls != NULL,
+                                        REPLICATION_NONE, "any", "any");
+  if (rule != NULL && rule->rule_method != AUTH_TYPE_REJECT)
+    return true;
+  disconnect_client_sqlstate(client, true, "28000",
+                             "an untrusted client must use TLS: connect with sslmode=require, or "
+                             "add the client's network to TRUSTED_NETWORKS");
+  return false;
+}
 
 // ---- Wrong passwords ----
 

@@ -171,6 +171,8 @@ PgCredentials* unproved_credentials(const PgCredentials* found);
 // The client's password was right. Returns false if it was ended all the same.
 bool prove_credentials(PgSocket* client);
 void refuse_password(PgSocket* client);
+// Returns false if the client was ended, because it is untrusted and uses no TLS.
+bool may_begin_login(PgSocket* client);
 // Returns false if the client was ended, because its address has had too many wrong passwords.
 bool may_try_password(PgSocket* client);
 // Reads the third column of the query that looks up a secret.

@@ -41,7 +41,7 @@ bool PoolProcess::write_files() {
   const Settings& s = around_.context.settings;
   Trust trust = trust_of(s, around_.self.address, read_file("/proc/net/route").value_or(""));
   trust.nodes = nodes_;
-  auto files = pool_files({s.pool_port, trust.rules(), mode_});
+  auto files = pool_files({s.pool_port, trust.rules(), mode_, trust.rules_without_tls()});
   files["ca.crt"] = read_file(postgres_tls(s).ca).value_or("");
   files["node.crt"] = read_file(postgres_tls(s).certificate).value_or("");
   files["node.key"] = read_file(postgres_tls(s).key).value_or("");

@@ -67,7 +67,9 @@ std::string pool_access(const PoolInputs& in) {
       "host fluxpg_logins all 0.0.0.0/0 reject\n";
   for (const Trust::Rule& rule : in.superuser)
     text += "host all postgres " + rule.network + (rule.trusted ? " scram-sha-256\n" : " reject\n");
-  return text + "host all all 0.0.0.0/0 scram-sha-256\n";
+  for (const Trust::Rule& rule : in.without_tls)
+    text += "hostnossl all all " + rule.network + (rule.trusted ? " scram-sha-256\n" : " reject\n");
+  return text + "hostssl all all 0.0.0.0/0 scram-sha-256\n";
 }
 
 }  // namespace

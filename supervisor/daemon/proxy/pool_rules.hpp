@@ -26,6 +26,7 @@ struct PoolInputs {
   std::uint16_t port = 6432;
   std::vector<Trust::Rule> superuser;
   PoolMode mode = {};
+  std::vector<Trust::Rule> without_tls = {};
 };
 // The contents, by file name. They name the certificates, too: server.* for clients, and node.* and
 // ca.crt for the primary.

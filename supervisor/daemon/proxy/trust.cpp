@@ -51,6 +51,13 @@ std::vector<Trust::Rule> Trust::rules(bool trusts_nodes) const {
   return all;
 }
 
+std::vector<Trust::Rule> Trust::rules_without_tls() const {
+  std::vector<Rule> all = rules();
+  if (!anybody.empty())
+    all.front().trusted = Trust{networks}.admits(anybody);
+  return all;
+}
+
 bool Trust::admits(const std::string& address, bool trusts_nodes) const {
   for (const Rule& rule : rules(trusts_nodes)) {
     if (is_within(address, rule.network))

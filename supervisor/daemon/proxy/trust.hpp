@@ -1,4 +1,4 @@
-// Decides from where the superuser may log in, for all ports.
+// Decides from where the superuser may log in, and who needs no TLS, for all ports.
 #pragma once
 
 #include <string>
@@ -25,6 +25,9 @@ struct Trust {
   // The first rule that matches decides. HAProxy learns the nodes by itself, so
   // database/proxy/node.cfg has these rules as conditions.
   std::vector<Rule> rules(bool trusts_nodes = true) const;
+  // For a port that is not published. There the gateway stands for the host's own programs, so
+  // `networks` decides about it.
+  std::vector<Rule> rules_without_tls() const;
   bool admits(const std::string& address, bool trusts_nodes = true) const;
 };
 

@@ -162,8 +162,23 @@ host all postgres 203.0.113.7/32 scram-sha-256
 host all postgres 172.16.0.0/12 scram-sha-256
 host all postgres 203.0.113.9/32 scram-sha-256
 host all postgres 0.0.0.0/0 reject
-host all all 0.0.0.0/0 scram-sha-256
+hostssl all all 0.0.0.0/0 scram-sha-256
 )"));
+}
+
+TEST(Pools, OnlyTrustedClientsAndTheHostNeedNoTls) {
+  Trust trust{{"172.16.0.0/12"}, "172.17.0.1", true, {"172.20.0.1", "203.0.113.7"}};
+  EXPECT_TRUE(pool_files({6432, {}, {}, trust.rules_without_tls()})["hba.conf"].ends_with(R"(
+hostnossl all all 172.17.0.1/32 scram-sha-256
+hostnossl all all 127.0.0.0/8 scram-sha-256
+hostnossl all all 172.20.0.1/32 reject
+hostnossl all all 203.0.113.7/32 scram-sha-256
+hostnossl all all 172.16.0.0/12 scram-sha-256
+hostnossl all all 0.0.0.0/0 reject
+hostssl all all 0.0.0.0/0 scram-sha-256
+)"));
+  trust.networks = {"192.0.2.50/32"};
+  EXPECT_FALSE(trust.rules_without_tls().front().trusted);
 }
 
 TEST(Pools, OnFluxOnlyTheAppIsTrusted) {
