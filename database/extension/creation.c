@@ -14,6 +14,7 @@
 #include "miscadmin.h"
 #include "utils/acl.h"
 
+#include "database/extension/creation.h"
 #include "database/extension/parts.h"
 
 static bool was_unfinished_at_start;
@@ -24,7 +25,7 @@ static bool is_unfinished(void) {
 }
 
 // Only a superuser counts, so that a user with CREATEROLE cannot lock everybody out.
-static bool is_being_set_up(void) {
+bool is_being_set_up(void) {
   const Oid marker = get_role_oid(FLUXPG_SETTING_UP_ROLE, true);
   return OidIsValid(marker) && superuser_arg(marker);
 }

@@ -1,9 +1,12 @@
 // Refuses the statements that would break the cluster in a way that fluxpgd cannot mend.
 //
-// Patroni and fluxpgd log in as the role postgres, to the database postgres, and other nodes check
-// the server's certificate. Without one of these, no tool could get in to undo the statement.
+// Patroni and fluxpgd log in as the role postgres, to the database postgres. Without one of these,
+// no tool could get in to undo the statement.
+//
+// ALTER SYSTEM changes only one node, so a query could give another result after a switchover.
 #include <postgres.h>
 
+#include "access/xlog.h"
 #include "catalog/pg_authid.h"
 #include "catalog/pg_database.h"
 #include "commands/dbcommands.h"
@@ -12,8 +15,11 @@
 #include "storage/lmgr.h"
 #include "storage/proc.h"
 #include "utils/acl.h"
+#include "utils/guc.h"
+#include "utils/json.h"
 
 #include "database/extension/common/hooks.h"
+#include "database/extension/creation.h"
 #include "database/extension/parts.h"
 
 #define LOOK_EVERY_MS 10
@@ -93,23 +99,44 @@ static void check_database_drop(const DropdbStmt* drop) {
     await_end_of_visit(drop->dbname);
 }
 
-static void alter_system(Utility* utility) {
-  const VariableSetStmt* set = ((const AlterSystemStmt*)utility->statement)->setstmt;
-  if (set->kind != VAR_SET_VALUE) {
-    run_utility(utility);
-    return;
+static const char* quoted_for_shell(const char* text) {
+  StringInfo quoted = makeStringInfo();
+  appendStringInfoChar(quoted, '\'');
+  for (; *text != '\0'; text++) {
+    if (*text == '\'')
+      appendStringInfoString(quoted, "'\\''");
+    else
+      appendStringInfoChar(quoted, *text);
   }
-  if (pg_strcasecmp(set->name, "ssl_cert_file") == 0 ||
-      pg_strcasecmp(set->name, "ssl_key_file") == 0)
-    ereport(
-        ERROR, errcode(ERRCODE_OBJECT_IN_USE),
-        errmsg("the other nodes need the cluster's own %s", set->name),
-        errhint("POSTGRES_TLS_CERT and POSTGRES_TLS_KEY set the certificate that clients get."));
-  run_utility(utility);
-  ereport(WARNING,
-          errmsg("ALTER SYSTEM changes only this node, so the setting does not outlast a "
-                 "switchover or failover"),
-          errhint("patronictl edit-config -p NAME=VALUE changes all nodes."));
+  appendStringInfoChar(quoted, '\'');
+  return quoted->data;
+}
+
+// The argument of patronictl that makes the same change.
+static const char* as_argument(VariableSetStmt* set) {
+  if (set->kind == VAR_RESET_ALL)
+    return "NAME=null";
+  StringInfo argument = makeStringInfo();
+  appendStringInfo(argument, "%s=", set->name);
+  // patronictl reads the value as YAML, which would turn a bare `on` or `010` into something else.
+  if (set->kind == VAR_SET_VALUE)
+    escape_json(argument, ExtractSetVariableArgs(set));
+  else
+    appendStringInfoString(argument, "null");
+  return quoted_for_shell(argument->data);
+}
+
+// Files for the official image's first set-up often use the statement. Their values go to all nodes
+// afterwards: see database/patroni/fluxpg_patroni/auto_conf.py.
+static void check_alter_system(const AlterSystemStmt* alter) {
+  if (is_being_set_up() && !RecoveryInProgress())
+    return;
+  ereport(ERROR, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+          errmsg("ALTER SYSTEM would change only one node, so use patronictl edit-config instead"),
+          errhint("Run this in any node's container: patronictl edit-config --force -q -p %s\n"
+                  "If patronictl list then shows a pending restart, run: fluxpgctl restart "
+                  "--pending",
+                  as_argument(alter->setstmt)));
 }
 
 static void around_utility(Utility* utility) {
@@ -120,8 +147,8 @@ static void around_utility(Utility* utility) {
   }
   switch (nodeTag(statement)) {
     case T_AlterSystemStmt:
-      alter_system(utility);
-      return;
+      check_alter_system((const AlterSystemStmt*)statement);
+      break;
     case T_AlterRoleStmt:
       check_role_change((const AlterRoleStmt*)statement);
       break;

@@ -10,6 +10,7 @@ import pytest
 
 import stores
 from applications import APP_VARIABLES, Steady, make_table, steady
+from configuring import edit_config
 from waiting import run, wait_until
 
 ODD = r""" $$'"\:#%s,= {a}${B}`;ä€*"""
@@ -127,7 +128,7 @@ def test_changed_settings_take_effect_and_altered_password_stays(make_cluster):
     primary = cluster.wait_healthy()
     wait_until("the variables are recorded", lambda: primary.sql("SELECT count(*) FROM pg_roles WHERE rolname ~ '^fluxpg_last'") == 3)
     primary.sql("ALTER ROLE app PASSWORD 'by hand'")
-    primary.sql("ALTER SYSTEM SET work_mem = '5MB'")
+    edit_config(primary, work_mem="5MB")
     cluster.kill()
     for node in cluster.nodes:
         node.replace(env={"POSTGRES_SETTINGS": "max_connections=500, wal_level=logical, work_mem=6MB",
@@ -135,7 +136,7 @@ def test_changed_settings_take_effect_and_altered_password_stays(make_cluster):
     wait_for_setting(cluster, "max_connections", "500")
     wait_for_setting(cluster, "wal_level", "logical")
     reconnect_standbys(cluster)
-    stores.wait_for_status(primary, "Run ALTER SYSTEM RESET work_mem")
+    stores.wait_for_status(primary, "work_mem of POSTGRES_SETTINGS is not in effect")
     stores.wait_for_status(primary, "the role app has another password than POSTGRES_PASSWORD")
     assert primary.sql("SELECT true", user="app", password="by hand")
     with pytest.raises(psycopg2.OperationalError, match="password authentication failed"):

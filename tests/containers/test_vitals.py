@@ -1,13 +1,9 @@
 """`status` rests on what the nodes measure."""
 import pytest
 
+from configuring import edit_config
 from symptoms import narrow_link, passes_health_check, timeline, wait_for_problem, wal_rests
 from waiting import run, wait_until
-
-
-def alter_system(node, change):
-    node.sql(f"ALTER SYSTEM {change}")
-    node.sql("SELECT pg_reload_conf()")
 
 
 def lag(observer, standby):
@@ -28,15 +24,10 @@ def test_status_names_lag_settings_and_a_clone(cluster):
     other.exec("sh", "-c", f"kill -CONT {replay}")
     wait_until("the lag is gone", lambda: lag(observer, other) == 0)
 
-    alter_system(primary, "SET synchronous_standby_names = ''")
-    wait_until("commits are on one disk", lambda: observer.status()["commits"] == "one_disk")
-    assert "does not confirm" not in str(wait_for_problem(observer, "ALTER SYSTEM RESET synchronous_standby_names")["problems"])
-    alter_system(primary, "RESET synchronous_standby_names")
-
-    alter_system(primary, "SET default_transaction_read_only = on")
+    edit_config(primary, default_transaction_read_only="on")
     assert wait_for_problem(observer, "default_transaction_read_only is on")["writable"] is False
     wait_until("the health check fails", lambda: not passes_health_check(observer))
-    alter_system(primary, "RESET default_transaction_read_only")
+    edit_config(primary, default_transaction_read_only=None)
     wait_until("the health check passes", lambda: passes_health_check(observer))
 
     with narrow_link(primary, "16mbit"):

@@ -28,17 +28,15 @@ class Evidence(SettingsStage):
             yield
 
     def test_killed_postmaster_blames_nothing(self):
-        (self.data / "more.conf").write_text("temp_buffers = '9MB'\n")
-        self.append("work_mem = '7MB'", "include 'more.conf'", "min_wal_size = '2MB'")
-        self.set_for_all(max_connections=120)
+        self.set_for_all(max_connections=120, work_mem="7MB", min_wal_size="2MB")
         with self.first_start_is_killed():
             self.a.ha.restart({})
-        self.assertEqual((self.notices(), self.copy.exists()), ([], False))
+        self.assertEqual(self.notices(), [])
         self.a.start()
-        self.assert_shows(work_mem="7MB", temp_buffers="9MB", max_connections="120")
+        self.assert_shows(work_mem="7MB", max_connections="120")
 
     def test_too_many_clients_stop_nothing(self):
-        self.append("work_mem = '7MB'")
+        self.set_for_all(work_mem="7MB")
         clients, started = [], []
 
         def take_all_sessions():
@@ -58,16 +56,17 @@ class Evidence(SettingsStage):
         for program in pathlib.Path(BIN).iterdir():
             (programs / program.name).symlink_to(program)
         self.a.postgresql._bin_dir = str(programs)
-        self.append("work_mem = '7MB'")
+        self.set_for_all(work_mem="7MB")
         for fault in ("kill -KILL $$", "echo 'FATAL:  could not write: No space left on device' >&2; exit 1",
                       "echo 'LOG:  startup process (PID 1) was terminated by signal 9: Killed' >&2; exit 1"):
+            (self.data / "fluxpg-settings.json").unlink()  # the last start has worked with that value
             (programs / "postgres").unlink()
             (programs / "postgres").write_text(f"""#!/bin/sh
-                case $2 in *scratch*) if grep -q 7MB "$2/postgresql.auto.conf"; then {fault}; fi; esac; exec {BIN}/postgres "$@" """)
+                case $2 in *scratch*) if grep -q 7MB "$2/postgresql.conf"; then {fault}; fi; esac; exec {BIN}/postgres "$@" """)
             (programs / "postgres").chmod(0o700)
             with self.first_start_is_killed():
                 self.a.ha.restart({})
-            self.assertEqual((self.notices(), self.copy.exists()), ([], False), fault)
+            self.assertEqual(self.notices(), [], fault)
             self.a.start()
 
     def test_folder_of_a_killed_patroni_is_removed(self):
@@ -79,18 +78,17 @@ class Evidence(SettingsStage):
     @unittest.skipUnless(os.path.exists(f"{BIN}/postgres-with-module"), "the build tests Patroni before it adds the module")
     def test_a_refusal_that_depends_on_the_data_needs_the_servers_server_messages(self):
         self.a.postgresql.pgcommand = lambda name: f"{BIN}/{name}" + "-with-module" * (name == "postgres")
-        self.append("log_min_messages = fatal")  # the module hears only what PostgreSQL logs
+        self.a.patroni.config._local_configuration["postgresql"]["parameters"]["log_min_messages"] = "fatal"  # the module hears only these
         self.a.sql("SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 6) n")
         self.set_for_all(max_replication_slots=4, work_mem="9MB", shared_preload_libraries=NO_LIBRARY)
         self.assertIn("too many replication slots", self.restart_refuses("max_replication_slots", "shared_preload_libraries"))
         self.assert_shows(max_replication_slots="10", work_mem="9MB")
 
-        self.append("no_such_setting = 1")
-        wanted = self.auto.read_text()
+        self.set_for_all(timezone="Nowhere/Land")
         self.a.crash()
         (self.data / "pg_logical/replorigin_checkpoint").write_text("damaged")
         self.assertFalse(self.a.postgresql.start())
-        self.assertEqual((self.notices(), self.auto.read_text(), self.copy.exists()), ([], wanted, False))
+        self.assertEqual(self.notices(), [])
 
 
 class Search(unittest.TestCase):
@@ -100,7 +98,7 @@ class Search(unittest.TestCase):
         self.assertEqual(list(last_settings._fewest(["bad", "certificate", "key", "worse"], error_after)), ["bad", "worse"])
 
     def test_only_last_words_of_the_server_name_a_setting(self):
-        undos = [last_settings.Undo(False, name, None) for name in ("fsync", "wal_level", "work_mem")]
+        undos = [last_settings.Undo(name, None) for name in ("fsync", "wal_level", "work_mem")]
         for process, severity, message, named in [
                 ("startup", "FATAL", 'slot exists, but "wal_level" < "logical"', ["wal_level"]), ("patroni", "FATAL", "wal_level", []),
                 ("walreceiver", "FATAL", "wal_level", []), ("postmaster", "LOG", "wal_level", []),

@@ -1,5 +1,6 @@
 import json
 
+from fluxpg_patroni.setting_files import undos_towards
 from settings_stage import NO_LIBRARY, SettingsStage
 from stage import BIN, until
 
@@ -18,53 +19,40 @@ class LastSettings(SettingsStage):
 
         self.set_for_all(max_connections=120)
         until(lambda: not self.keys().get_member("a").data.get("refuses_settings"), a)
-        a.sql("ALTER SYSTEM SET work_mem = '7MB'")
-        a.sql(f"ALTER SYSTEM SET session_preload_libraries = '{NO_LIBRARY}'")
+        self.set_for_all(max_connections=120, work_mem="7MB", session_preload_libraries=NO_LIBRARY)
         self.restart_refuses("session_preload_libraries")
         self.assert_shows(max_connections="120", session_preload_libraries="", work_mem="7MB")
-        self.assertIn(NO_LIBRARY, self.copy.read_text())
+        self.set_for_all(max_connections=120)
         self.restart_refuses()
-        memory = json.loads((self.data / "fluxpg-settings.json").read_text())
-        self.assertEqual((memory["parameters"]["max_connections"], memory["alter_system"]), ("120", self.auto.read_text()))
+        self.assertEqual(json.loads((self.data / "fluxpg-settings.json").read_text())["parameters"]["max_connections"], "120")
 
     def test_stale_memory_weakens_nothing(self):
-        self.set_for_all(synchronous_commit="off", shared_preload_libraries="auto_explain")
-        self.append("full_page_writes = off", "zero_damaged_pages = on", "work_mem = '7MB'")
+        self.set_for_all(wal_sync_method="open_sync", shared_preload_libraries="auto_explain")
         self.restart_refuses()
+        self.set_for_all(synchronous_commit="on", shared_preload_libraries=NO_LIBRARY)
+        self.restart_refuses("shared_preload_libraries")
+        self.assert_shows(wal_sync_method="fdatasync", shared_preload_libraries="auto_explain")
+        weak = {"synchronous_commit": "off", "full_page_writes": "off", "work_mem": "7MB"}
+        self.assertEqual(dict(undos_towards(weak, dict.fromkeys(weak, "refused"))),
+                         {"synchronous_commit": "on", "full_page_writes": "on", "work_mem": "7MB"})
+
+    def test_memory_of_an_earlier_release_has_values_of_alter_system(self):
+        memory = {"parameters": {}, "alter_system": "shared_preload_libraries = 'auto_explain'\n"}
+        (self.data / "fluxpg-settings.json").write_text(json.dumps(memory))
         self.set_for_all(shared_preload_libraries=NO_LIBRARY)
-        self.auto.write_text("full_page_writes = perhaps\nwork_mem = lots\n")
-        self.restart_refuses("full_page_writes", "work_mem", "shared_preload_libraries")
-        self.assert_shows(synchronous_commit="on", full_page_writes="on", zero_damaged_pages="off", work_mem="7MB",
-                          shared_preload_libraries="auto_explain")
-
-        self.set_for_all()
-        self.append("ignore_checksum_failure = on")
-        self.restart_refuses()
-        self.auto.write_bytes(bytes(range(256)))
-        self.restart_refuses("postgresql.auto.conf")
-        self.assert_shows(ignore_checksum_failure="off", work_mem="7MB")
-        self.assertEqual(self.copy.read_bytes(), bytes(range(256)))
-
-    def test_mistyped_line_undoes_no_other(self):
-        self.set_for_all(synchronous_commit="off")
-        self.append("statement_timeout = '9min'")
-        self.restart_refuses()
-        self.auto.write_text("synchronous_commit = on\nlog_line_prefix = %m [%p]\nwork_mem = '7MB'\n")
-        self.restart_refuses("postgresql.auto.conf")
-        self.assert_shows(synchronous_commit="on", work_mem="7MB", statement_timeout="0")
+        self.restart_refuses("shared_preload_libraries")
+        self.assert_shows(shared_preload_libraries="auto_explain")
 
     def test_several_refused_settings_leave_those_that_need_each_other(self):
-        good = {"max_connections": "300", "superuser_reserved_connections": "200"}
+        good = {"max_connections": "300", "superuser_reserved_connections": "200", "logging_collector": "on"}
         self.set_for_all(**good, shared_preload_libraries=NO_LIBRARY, timezone="Nowhere/Land")
-        self.append("no_such_setting = 1", "logging_collector = on", "IntervalStyle 'iso_8601'  # a comment")
-        self.restart_refuses("no_such_setting", "shared_preload_libraries", "timezone")
-        self.assert_shows(**good, logging_collector="on", intervalstyle="iso_8601")
+        self.restart_refuses("shared_preload_libraries", "timezone")
+        self.assert_shows(**good)
         self.set_for_all(**good, timezone="Nowhere/Land")
-        self.assertRegex(self.notices()[1], '^timezone: invalid value for parameter "TimeZone"[^;]*$')
+        self.assertRegex(self.notices()[0], '^timezone: invalid value for parameter "TimeZone"[^;]*$')
 
-        self.set_for_all(**good)
-        for name in ("log_directory", "unix_socket_directories", "hba_file"):
-            self.append(f"{name} = '/no/such/place'")
+        for name in ("log_directory", "hba_file"):
+            self.set_for_all(**good, **{name: "/no/such/place"})
             self.restart_refuses(name)
 
     def test_default_replaces_a_remembered_value_that_no_longer_works(self):

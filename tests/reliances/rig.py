@@ -198,7 +198,8 @@ class Rig(contextlib.ExitStack):
         self.sql("UPDATE t SET n = 1")  # until a first commit is confirmed, each session waits before it opens a table
 
     def change(self, name, setting, value):
-        self.sql(f"ALTER SYSTEM SET {setting} = '{value}'", name)
+        with open(f"rig/{name}/postgresql.auto.conf", "a") as file:
+            file.write(f"{setting} = '{value}'\n")
         self.sql("SELECT pg_reload_conf()", name)
 
     def pid_of(self, process, name="primary"):

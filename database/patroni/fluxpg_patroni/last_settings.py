@@ -1,7 +1,7 @@
 """Starts PostgreSQL without the settings that it refuses. Each of these gets the last value that worked.
 
 The last working settings are kept in the data directory, so each clone knows them, too. Every start tries the wanted ones first.
-fluxpgd shows the two reports beside PostgreSQL's socket that tell of a refusal.
+fluxpgd shows the report beside PostgreSQL's socket that tells of a refusal.
 
 Clients can write into PostgreSQL's log, so it is never read. The evidence is a scratch server, or the file of extension/process_log.c.
 """
@@ -18,10 +18,10 @@ from typing import Any
 import psycopg2
 from fluxpg import contract
 from fluxpg.common import report
-from fluxpg.contract import REFUSED_ALTER_SYSTEM, REFUSED_SETTINGS
+from fluxpg.contract import REFUSED_SETTINGS
 
-from . import scratch_server
-from .setting_files import AUTO, Settings, Undo, read, write
+from . import auto_conf, scratch_server
+from .setting_files import Settings, Undo, after, entries, json_object, of_users, read, undos_towards, write
 
 logger = logging.getLogger(__name__)
 
@@ -31,19 +31,19 @@ SERVER_MESSAGES = Path(contract.SERVER_MESSAGES)
 Refused = dict[Undo, str]  # with PostgreSQL's errors
 
 
-def _object(text: str) -> dict[str, Any]:
-    with contextlib.suppress(ValueError):
-        if isinstance(found := json.loads(text), dict):
-            return found
-    return {}
-
-
-def _as_text(parameters: Any) -> dict[str, str]:
+def _as_text(parameters: Any) -> Settings:
     return {name.lower(): str(value) for name, value in parameters.items()}
 
 
-def _notice(config: Any, name: str) -> Path:
-    return Path(config["parameters"].get("unix_socket_directories") or config["data_dir"]) / name
+def _wanted(config: Any) -> Any:
+    """Takes Patroni's section `postgresql`."""
+    wanted = config["parameters"].copy()
+    wanted.update(auto_conf.held(Path(config["data_dir"])).values)
+    return wanted
+
+
+def _notice(config: Any) -> Path:
+    return Path(config["parameters"].get("unix_socket_directories") or config["data_dir"]) / REFUSED_SETTINGS
 
 
 def _tell(notice: Path, refused: Refused, wanted: Settings) -> None:
@@ -51,7 +51,7 @@ def _tell(notice: Path, refused: Refused, wanted: Settings) -> None:
     if not refused:
         return notice.unlink(missing_ok=True)
     line = ", ".join(undo.name for undo in refused) + ": " + "; ".join(dict.fromkeys(refused.values()))
-    details = {"wanted": wanted.of_users(), "used": wanted.after(refused).of_users(),
+    details = {"wanted": of_users(wanted), "used": of_users(after(wanted, refused)),
                "errors": {undo.name: error for undo, error in refused.items()}}
     condition = report.Condition("settings-refused", "", "".join(letter if letter.isprintable() else " " for letter in line))
     write(notice, json.dumps(report.Report([condition]).fields() | {"details": json.dumps(details)}))
@@ -60,21 +60,19 @@ def _tell(notice: Path, refused: Refused, wanted: Settings) -> None:
 def parameters(config: Any) -> Any:
     """Those of Patroni's section `postgresql`. A refused one keeps its last working value for as long as it is unchanged."""
     scratch_server.remove_abandoned()  # a Patroni that was killed comes here first, even if it need not start PostgreSQL
-    wanted, notice = Settings(_as_text(config["parameters"]), ""), _notice(config, REFUSED_SETTINGS)
-    told = _object(_object(read(notice)).get("details", ""))
+    wanted, notice = _as_text(_wanted(config)), _notice(config)
+    told = json_object(json_object(read(notice)).get("details", ""))
     errors = told.get("errors", {})
-    refused = {Undo(False, name, told["used"].get(name)): error for name, error in errors.items()
-               if wanted.parameters.get(name) == told["wanted"].get(name)}
+    refused = {Undo(name, told["used"].get(name)): error for name, error in errors.items() if wanted.get(name) == told["wanted"].get(name)}
     if not refused or len(refused) < len(errors):
         with contextlib.suppress(OSError):
             _tell(notice, refused, wanted)
-    return wanted.after(refused).parameters if refused else config["parameters"].copy()
+    return after(wanted, refused) if refused else _wanted(config)
 
 
-def refusal(postgresql: Any, of_alter_system: bool) -> str:
+def refusal(postgresql: Any) -> str:
     """Why the running PostgreSQL did not get its settings; empty: it did."""
-    names = [REFUSED_SETTINGS, *[REFUSED_ALTER_SYSTEM] * of_alter_system]
-    return "; ".join(each.text for name in names for each in report.read(_notice(postgresql.config._config, name)).conditions)
+    return "; ".join(each.text for each in report.read(_notice(postgresql.config._config)).conditions)
 
 
 def _fewest(undos: list[Undo], error_after: Callable[[list[Undo]], str]) -> Refused:
@@ -94,7 +92,7 @@ def _fewest(undos: list[Undo], error_after: Callable[[list[Undo]], str]) -> Refu
 
 def _named(undos: list[Undo], server_messages: str) -> Refused:
     """The setting that the postmaster or the startup process has named in its last words."""
-    for said in map(_object, server_messages.split("\n")):
+    for said in map(json_object, server_messages.split("\n")):
         if re.search("out of (shared )?memory|could not map", said.get("message", "")):
             continue  # the hint names settings, but clients or the host may have taken the memory
         if said.get("process") in ("postmaster", "startup") and said.get("severity") in ("FATAL", "PANIC"):
@@ -110,15 +108,15 @@ class _Start:
     def __init__(self, postgresql: Any, start: Callable[[], bool | None], task: Any) -> None:
         self._postgresql, self._start, self._task = postgresql, start, task
         self._data, config = Path(postgresql.data_dir), postgresql.config
-        self._notices = _notice(config._config, REFUSED_SETTINGS), _notice(config._config, REFUSED_ALTER_SYSTEM)
-        if not postgresql.bootstrapping:
-            config._sanitize_auto_conf()  # as the start would
-        self._wanted = self._used = Settings(_as_text(config.get("parameters")), read(self._data / AUTO))
-        self._defaults = {name: str(option[0]) for name, option in config.CMDLINE_OPTIONS.items() if name in self._wanted.parameters}
-        memory = _object(read(self._data / MEMORY))
+        self._notice = _notice(config._config)
+        with contextlib.suppress(OSError):  # a full disk
+            auto_conf.take(postgresql)  # a clone, a rewind or a restore may have brought the file
+        self._wanted = self._used = _as_text(_wanted(config._config))
+        self._defaults = {name: str(option[0]) for name, option in config.CMDLINE_OPTIONS.items() if name in self._wanted}
+        memory = json_object(read(self._data / MEMORY))
         remembered = _as_text(memory["parameters"]) if isinstance(memory.get("parameters"), dict) else {}
-        self._last = Settings(self._defaults | remembered, str(memory.get("alter_system", "")))
-        self._refused_before = read(self._data / f"{AUTO}.refused")
+        # Earlier releases have also remembered the text of postgresql.auto.conf.
+        self._last = self._defaults | remembered | entries(str(memory.get("alter_system", "")))
 
     def run(self) -> bool | None:
         refused: Refused = {}
@@ -153,7 +151,7 @@ class _Start:
         return bool(self._postgresql.cancellable.is_cancelled or self._task and self._task.is_cancelled)
 
     def _find_refused(self, known: Refused, server_messages: str) -> Refused:
-        undos = [undo for undo in self._wanted.undos(self._last) if all(undo[:2] != other[:2] for other in known)]
+        undos = [undo for undo in undos_towards(self._last, self._wanted) if all(undo.name != other.name for other in known)]
         if not undos or self._postgresql.bootstrapping or self._is_cancelled():
             return {}
         if self._task:
@@ -165,43 +163,33 @@ class _Start:
             logger.warning("The scratch server cannot tell whether a setting is at fault: %s", error)
             found = {}
         if not found and not self._postgresql.is_running():  # some refusals depend on the data
-            found = _named([undo for undo in undos if not (undo.in_auto and undo.name in self._defaults)], server_messages)
+            found = _named(undos, server_messages)
         return {} if self._is_cancelled() else found
 
     def _ask_scratch_server(self, undos: list[Undo]) -> Refused:
         with scratch_server.created(self._postgresql, self._is_cancelled) as server:
             def error_after(some: list[Undo]) -> str:
-                return server.error(self._used.after(some))
+                return server.error(after(self._used, some))
 
             if not error_after([]):
                 return {}
             # A remembered value may no longer work either, such as a library that a new image lacks.
-            to_defaults = [undo._replace(value=None if undo.in_auto else self._defaults.get(undo.name)) for undo in undos]
+            to_defaults = [undo._replace(value=self._defaults.get(undo.name)) for undo in undos]
             return _fewest(undos, error_after) or _fewest(to_defaults, error_after)
 
     def _use(self, refused: Refused) -> None:
-        before, self._used, copy = self._used, self._wanted.after(refused), self._data / f"{AUTO}.refused"
-        if self._used.alter_system != self._wanted.alter_system:
-            write(copy, self._wanted.alter_system)
-            write(self._data / AUTO, self._used.alter_system)
-        elif before.alter_system != self._wanted.alter_system:
-            write(self._data / AUTO, self._wanted.alter_system)
-            if self._refused_before:
-                write(copy, self._refused_before)
-            else:
-                copy.unlink()
-        had_fallen_back = self._notices[0].exists()
-        for notice, in_auto in zip(self._notices, (False, True)):
-            _tell(notice, {undo: error for undo, error in refused.items() if undo.in_auto == in_auto}, self._wanted)
-        if had_fallen_back or self._notices[0].exists():
+        self._used = after(self._wanted, refused)
+        had_fallen_back = self._notice.exists()
+        _tell(self._notice, refused, self._wanted)
+        if had_fallen_back or refused:
             self._postgresql.config.setup_server_parameters()
 
     def _remember(self) -> None:
-        if _as_text(self._postgresql.config.get("parameters")) != self._wanted.parameters:
+        if _as_text(_wanted(self._postgresql.config._config)) != self._wanted:
             return  # they have changed during the start, so it is not known which ones PostgreSQL got
         # A standby starts with the primary's limits where these are higher than its own.
         raised = {name.lower(): change["old_value"] for name, change in self._postgresql.pending_restart_reason.items()}
-        text = json.dumps({"parameters": self._used.of_users() | raised, "alter_system": self._used.alter_system})
+        text = json.dumps({"parameters": of_users(self._used) | raised})
         if text != read(self._data / MEMORY):
             write(self._data / MEMORY, text)
 

@@ -15,7 +15,7 @@ import psycopg2
 from fluxpg.common import child, private_server
 
 from . import programs
-from .setting_files import AUTO, Settings, read
+from .setting_files import Settings, read
 
 PREFIX = "fluxpg-scratch-server-"
 PATIENCE = 60  # seconds for initdb, for a start, and for a login
@@ -102,22 +102,20 @@ class ScratchServer:
         with config.config_writer(str(self._data / "postgresql.conf")) as conf:
             conf.write_param("include_if_exists", config.get("custom_conf") or self._real / "postgresql.base.conf")
             conf.write_param("ident_file", self._real / "pg_ident.conf")
-            for name, value in settings.parameters.items():
+            for name, value in settings.items():
                 if (written := as_written(version, name, value, self._postgresql.available_gucs)) is not None:
                     conf.write_param(name, written)
-        (self._data / AUTO).write_text(settings.alter_system, errors="surrogateescape")
-        values = settings.values()
-        for name, value in values.items():
+        for name, value in settings.items():
             if NAMES_A_FILE.fullmatch(name) and (first := value.partition("/")[0]) and (self._real / first).exists():
                 with contextlib.suppress(FileExistsError):
                     (self._data / first).symlink_to(self._real / first)  # a relative path begins in the data directory
 
         def unusable(name: str) -> list[str]:
             """The scratch server must not write into the real server's folders, but it must meet those that nobody can write to."""
-            folders = (folder.strip(' "') for folder in values.get(name, "").split(","))
+            folders = (folder.strip(' "') for folder in settings.get(name, "").split(","))
             return [folder for folder in folders if not folder.startswith("@") and not os.access(self._real / folder, os.W_OK)]
 
-        return {**{name: value for name, value in settings.parameters.items() if name in config.CMDLINE_OPTIONS},
+        return {**{name: value for name, value in settings.items() if name in config.CMDLINE_OPTIONS},
                 "data_directory": [*unusable("data_directory"), self._data][0],
                 "log_directory": [*unusable("log_directory"), self._logs][0],
                 "unix_socket_directories": ",".join([str(self._folder), *unusable("unix_socket_directories")])}

@@ -1,13 +1,17 @@
-"""The settings that a user can change, in Patroni's parameters and in postgresql.auto.conf, and how a single one is undone."""
+"""The settings that a user can change, the files that hold them, and how a single one is undone."""
+import contextlib
+import json
 import os
 import re
 from collections.abc import Iterable
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-AUTO = "postgresql.auto.conf"
+Settings = dict[str, str]  # with names in lower case
+
 OF_THE_NODE = re.compile(r"archive_(mode|command)|ssl|ssl_(cert|key)_file|unix_socket_directories")  # no user chooses these parameters
 LINE = re.compile(r"\s*(?:(?P<name>[^\W\d][\w.$]*)(?:\s*=\s*|\s+|(?='))(?P<value>'(?:[^'\\]|\\.|'')*'|[^\s'#=]+)\s*)?(?:#.*)?")
+ESCAPE = re.compile(r"''|\\([0-7]{1,3}|.)")
 # The user may have taken a weak value back with a reload, which the memory of the last start does not know. So these settings go back
 # only to a value that is listed here, and otherwise to the first one. None leaves the setting to Patroni and fluxpgd.
 SAFE: dict[str, tuple[str | None, ...]] = {
@@ -35,63 +39,49 @@ def write(file: Path, text: str) -> None:
     new.rename(file)
 
 
-def _name(line: str) -> str:
-    found = LINE.fullmatch(line)
-    return (found and found["name"] or "").lower()
+def json_object(text: str) -> dict[str, Any]:
+    with contextlib.suppress(ValueError):
+        if isinstance(found := json.loads(text), dict):
+            return found
+    return {}
 
 
-def _entries(text: str) -> dict[str, str]:
-    """The values keep their escapes, so they can be written again as they are."""
+def has_content(text: str) -> bool:
+    return any(line.strip() and not line.lstrip().startswith("#") for line in text.split("\n"))
+
+
+def _unescaped(escape: re.Match[str]) -> str:
+    code = escape[1] or "'"
+    return chr(int(code, 8)) if code[0] in "01234567" else dict(zip("bfnrt", "\b\f\n\r\t")).get(code, code)
+
+
+def entries(text: str) -> Settings:
+    """Those of a file in the format of postgresql.conf. A line that PostgreSQL could not read is left out."""
     found = (LINE.fullmatch(line) for line in text.split("\n"))
-    return {each["name"].lower(): each["value"].removeprefix("'").removesuffix("'") for each in found if each and each["name"]}
+    values = {each["name"].lower(): each["value"] for each in found if each and each["name"]}
+    return {name: ESCAPE.sub(_unescaped, value[1:-1]) if value.startswith("'") else value for name, value in values.items()}
 
 
-def _safe(name: str, value: str | None) -> str | None:
+def safe(name: str, value: str | None) -> str | None:
     return value if value is None or name not in SAFE or value.lower() in SAFE[name] else SAFE[name][0]
 
 
 class Undo(NamedTuple):
-    in_auto: bool
-    name: str  # AUTO: the whole file, whose text is the value
+    name: str
     value: str | None  # None removes the setting
 
 
-class Settings(NamedTuple):
-    parameters: dict[str, str]  # with names in lower case
-    alter_system: str  # the text of postgresql.auto.conf
+def of_users(settings: Settings) -> Settings:
+    return {name: value for name, value in settings.items() if not OF_THE_NODE.fullmatch(name)}
 
-    def values(self) -> dict[str, str]:
-        return self.parameters | _entries(self.alter_system)
 
-    def of_users(self) -> dict[str, str]:
-        return {name: value for name, value in self.parameters.items() if not OF_THE_NODE.fullmatch(name)}
+def after(settings: Settings, undos: Iterable[Undo]) -> Settings:
+    changed = settings | {undo.name: undo.value for undo in undos}
+    return {name: value for name, value in changed.items() if value is not None}
 
-    def after(self, undos: Iterable[Undo]) -> "Settings":
-        parameters, text = dict(self.parameters), self.alter_system
-        for in_auto, name, value in undos:
-            if in_auto and name == AUTO:
-                text = value or ""
-            elif in_auto:
-                text = "".join(line + "\n" for line in text.split("\n") if line and _name(line) != name)
-                text += "" if value is None else f"{name} = '{value}'\n"
-            elif value is None:
-                parameters.pop(name, None)
-            else:
-                parameters[name] = value
-        return Settings(parameters, text)
 
-    def undos(self, last: "Settings") -> list[Undo]:
-        """One for each setting that differs from `last`. Those of ALTER SYSTEM come first, because they concern only this node."""
-        def between(in_auto: bool, now: dict[str, str], then: dict[str, str]) -> list[Undo]:
-            changed = (name for name in sorted(now | then) if now.get(name) != then.get(name))
-            return [Undo(in_auto, name, value) for name in changed if (value := _safe(name, then.get(name))) != now.get(name)]
-
-        lines, now, then = self.alter_system.split("\n"), _entries(self.alter_system), _entries(last.alter_system)
-        of_auto = between(True, now, then)
-        if not all(map(LINE.fullmatch, lines)):
-            readable = Settings({}, "".join(line + "\n" for line in lines if LINE.fullmatch(line)))
-            if now:
-                of_auto.insert(0, Undo(True, AUTO, readable.alter_system))
-            else:  # a file without any entry is damaged, and not just mistyped
-                of_auto = [Undo(True, AUTO, readable.after(of_auto).alter_system)]
-        return of_auto + between(False, self.of_users(), last.of_users())
+def undos_towards(last: Settings, wanted: Settings) -> list[Undo]:
+    """One for each setting that differs."""
+    now, then = of_users(wanted), of_users(last)
+    changed = (name for name in sorted(now | then) if now.get(name) != then.get(name))
+    return [Undo(name, value) for name in changed if (value := safe(name, then.get(name))) != now.get(name)]

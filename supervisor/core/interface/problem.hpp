@@ -63,9 +63,6 @@ inline constexpr ProblemKind kProblemKinds[] = {
     // The primary cannot commit, and the message names the cause. See [sick or
     // busy](health.md#sick-or-busy).
     {"cannot-commit", "Remove the cause on the primary, or wait for a new one."},
-    // `ALTER SYSTEM` overrides a setting that Patroni manages. The message shows the full command
-    // that undoes this.
-    {"alter-system", "Run ALTER SYSTEM RESET on that node."},
     // That node runs a release that is too old to work with this release. See [Older
     // releases](older-releases.md).
     {"node-too-old", "Update all nodes one release at a time."},
@@ -280,8 +277,6 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"pool-pinned", "Raise max_connections, or let fewer clients hold such state at a time."},
     // The database has unlogged tables, which a switchover or failover [empties](guarantees.md).
     {"unlogged-tables", "Make the tables logged, unless they may become empty."},
-    // `ALTER SYSTEM` has changed a setting on that node only.
-    {"setting-not-shared", "Set it with `patronictl edit-config`, and run ALTER SYSTEM RESET."},
     // Less than a tenth of that node's disk is free. Writes are refused when it is full.
     {"disk-low", "Free space, or enlarge the disk."},
     // The node keeps a [former database](../tasks/recover.md#a-database-with-commits-of-its-own),
@@ -298,7 +293,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     // A changed setting needs a restart of PostgreSQL. *Now* on the primary says what the restart
     // waits for.
     {"restart-pending", "Wait, or remove the obstacle that the message names."},
-    // `ALTER SYSTEM` or Patroni's configuration has a value that differs from `POSTGRES_SETTINGS`.
+    // Patroni's configuration has a value that differs from `POSTGRES_SETTINGS`.
     {"setting-overridden", "Undo the value that overrides POSTGRES_SETTINGS."},
     // A logical [replication slot](../tasks/change-data-capture.md) was invalidated, or would not
     // survive a failover.

@@ -52,16 +52,12 @@ struct Report {
 
   // The error because of which PostgreSQL runs with its last working ones.
   std::string refused_settings;
-  std::string refused_alter_system;  // the same for postgresql.auto.conf, which was put back
-  // Each setting of ALTER SYSTEM, with a hash of its value.
-  std::map<std::string, std::uint16_t> altered;
 
   bool down = false;                  // PostgreSQL is not running, or starts
   std::string stopped;                // the kind of a stopped process
   bool only_session_stopped = false;  // that process serves one client
   bool login_is_damaged = false;      // new sessions fail with an error about a file
   bool lacks_module = false;          // PostgreSQL runs without database/extension
-  std::string overridden;             // a setting of Patroni that ALTER SYSTEM has set
   std::string work;                   // a copy, or the replay of WAL
   std::uint64_t done_mb = 0;
   std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves

@@ -164,12 +164,7 @@ void Examiner::knock_where_silent() {
 Examiner::Host Examiner::inspect(const std::string& data_dir, bool is_primary) {
   Host host;
   host.sectors = sectors_written(data_dir);
-  const std::string auto_conf = read_file(data_dir + "/postgresql.auto.conf").value_or("");
-  host.overridden = overridden_setting(auto_conf);
-  host.altered = altered_settings(auto_conf);
   host.refused_settings = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_SETTINGS);
-  host.refused_alter_system = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_ALTER_SYSTEM,
-                                         data_dir + "/postgresql.auto.conf");
   const int postmaster = postmaster_of(data_dir).value_or(0);
   const std::vector<ProcessState> processes = all_processes();
   if (!is_primary)
@@ -230,14 +225,9 @@ Report Examiner::report() {
     out.stopped = kind + " process " + std::to_string(process);
     out.only_session_stopped = kind == kSession;
   }
-  out.overridden = host_.overridden;
-  out.altered = host_.altered;
-  const auto quote = [this](const std::string& error) {
-    return error.empty() ? error : for_publication(error, all_secrets(around_.context.settings));
-  };
-  if (!down)
-    out.refused_settings = quote(host_.refused_settings),
-    out.refused_alter_system = quote(host_.refused_alter_system);
+  if (!down && !host_.refused_settings.empty())
+    out.refused_settings =
+        for_publication(host_.refused_settings, all_secrets(around_.context.settings));
   out.work = progress_.work;
   out.marks = progress_.marks;
   // One record can take minutes to arrive, or to be replayed. The position of the replay stays

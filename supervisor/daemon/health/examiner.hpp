@@ -25,9 +25,7 @@ class Examiner {
   struct Host {
     std::map<int, std::string> stopped;
     std::string stopped_proxy;
-    std::string overridden;
-    std::map<std::string, std::uint16_t> altered;
-    std::string refused_settings, refused_alter_system;
+    std::string refused_settings;
     std::uint64_t sectors = 0;
     bool replay_works = false;
   };

@@ -14,7 +14,6 @@
 #include <sstream>
 
 #include "base/ids.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/tool_report.hpp"
 
@@ -67,42 +66,9 @@ std::uint64_t sectors_written(const std::string& directory) {
   return seventh;
 }
 
-std::map<std::string, std::uint16_t> altered_settings(const std::string& auto_conf) {
-  std::map<std::string, std::string> values;
-  std::istringstream lines(auto_conf);
-  for (std::string line; std::getline(lines >> std::ws, line) && values.size() < 100;) {
-    const std::size_t end = std::min(line.find_first_of(" \t="), line.size());
-    const std::string name = spelling::lower(line.substr(0, end));
-    if (!name.empty() && name.size() < 100 &&
-        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == std::string::npos)
-      values[name] = line.substr(std::min(line.find_first_not_of(" \t=", end), line.size()));
-  }
-  std::map<std::string, std::uint16_t> hashes;
-  for (const auto& [name, value] : values) {
-    for (const char c : value + "\n")
-      hashes[name] = static_cast<std::uint16_t>(hashes[name] * 257 + static_cast<unsigned char>(c));
-  }
-  return hashes;
-}
-
-std::string overridden_setting(const std::string& auto_conf) {
-  const auto altered = altered_settings(auto_conf);
-  for (const char* setting :
-       {"synchronous_standby_names", "primary_conninfo", "primary_slot_name"}) {
-    if (altered.contains(setting))
-      return setting;
-  }
-  return "";
-}
-
-std::string refusal_in(const std::string& file, const std::string& settings) {
+std::string refusal_in(const std::string& file) {
   const ToolReport refusal = read_tool_report(file);
-  std::error_code error;
-  if (refusal.conditions.empty() ||
-      (!settings.empty() && std::filesystem::last_write_time(settings, error) >
-                                std::filesystem::last_write_time(file, error)))
-    return "";
-  return refusal.conditions.front().text;
+  return refusal.conditions.empty() ? "" : refusal.conditions.front().text;
 }
 
 bool knock(const std::string& host, std::uint16_t port) {

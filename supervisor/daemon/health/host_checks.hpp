@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -14,14 +13,8 @@ namespace fluxpg::daemon::health {
 std::string write_through(const std::string& directory);
 // How many sectors the device under the directory has written; 0: unknown.
 std::uint64_t sectors_written(const std::string& directory);
-// The first 100 settings in this text of postgresql.auto.conf, each with a hash that is too short
-// to give a secret away.
-std::map<std::string, std::uint16_t> altered_settings(const std::string& auto_conf);
-// The first of them that only Patroni may set; "": none.
-std::string overridden_setting(const std::string& auto_conf);
-// The error in a file of database/patroni/fluxpg_patroni/last_settings.py; "": there is none, or
-// `settings` is newer.
-std::string refusal_in(const std::string& file, const std::string& settings = "");
+// The error in a file of database/patroni/fluxpg_patroni/last_settings.py; "": there is none.
+std::string refusal_in(const std::string& file);
 // True if a server reacts within 5 s to a request for TLS. PostgreSQL needs no lock and no free
 // session for that.
 // `host` is an IPv4 address, or the directory of the socket.

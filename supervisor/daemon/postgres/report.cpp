@@ -7,11 +7,10 @@
 namespace fluxpg::supervisor::health {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(
     Report, primary, timeline, answers, fit, fault, sick, ailing_ms, streams, alone, received,
-    replayed, free_mb, lacks_mb, roomy, refuses, down, stopped, overridden, work, done_mb, total_mb,
+    replayed, free_mb, lacks_mb, roomy, refuses, down, stopped, work, done_mb, total_mb,
     hears_primary, primary_commits, has_margin, fills, wants_checkpoint, doubts_pages, damaged,
-    damage_id, verified_for, intact_backup, refused_settings, refused_alter_system, altered,
-    wants_sound_copy, reads_on_request, damaged_indexes, rebuilds, only_session_stopped,
-    login_is_damaged, lacks_module, ports, busy)
+    damage_id, verified_for, intact_backup, refused_settings, wants_sound_copy, reads_on_request,
+    damaged_indexes, rebuilds, only_session_stopped, login_is_damaged, lacks_module, ports, busy)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SecondOpinion, name, primary, disk, disk_ms,
                                                 postmaster_ms)
 }  // namespace fluxpg::supervisor::health

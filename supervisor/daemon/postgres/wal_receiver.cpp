@@ -79,14 +79,6 @@ Done follows_by_name(const std::string& data_dir, const std::string& primary) {
   if (!follows(*conf, primary))
     return unexpected(data_dir + "/postgresql.conf does not name " + primary +
                       " in primary_conninfo");
-  const std::string path = data_dir + "/postgresql.auto.conf";  // of ALTER SYSTEM
-  if (is_absent(path))
-    return {};
-  const auto altered = read_file(path);
-  if (!altered)
-    return unexpected(altered.error());
-  if (("\n" + *altered).find("\nprimary_conninfo") != std::string::npos)
-    return unexpected(path + " overrides primary_conninfo");
   return {};
 }
 

@@ -79,7 +79,6 @@ def test_no_client_makes_evidence(make_cluster):
     primary.sql("CREATE FUNCTION next_byte(pg_lsn, int) RETURNS pg_lsn RETURN '0/1'::pg_lsn; "
                 "CREATE OPERATOR + (FUNCTION = next_byte, LEFTARG = pg_lsn, RIGHTARG = int)")
     # As if it had far to go before it is consistent: it replays, and takes no session.
-    recovers.sql("ALTER SYSTEM SET hot_standby = off")
     recovers.exec("sh", "-c", """sed -i 's/"$@"/"$@" -c hot_standby=off/' /usr/lib/postgresql/$PG_MAJOR/bin/postgres-with-module""")
     recovers.exec("pg_ctl", "stop", "-D", PGDATA, user="postgres")
     wait_until("it recovers", lambda: "not accepting connections" in recovers.exec("psql", "-Upostgres", check=False).stderr)

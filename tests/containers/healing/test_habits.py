@@ -28,8 +28,6 @@ def test_habits_are_mended_refused_or_named(cluster):
     old.sql("CREATE TABLESPACE other LOCATION %s", [FOLDER])
     old.sql("DROP TABLESPACE other")
 
-    assert "changes only this node" in old.exec("psql", "-U", "postgres", "-c", "ALTER SYSTEM SET work_mem = '77MB'").stderr
-    wait_for_condition(a, "setting-not-shared", "work_mem", old.name)
     old.sql("CREATE UNLOGGED TABLE cache AS SELECT 1")
     wait_for_condition(a, "unlogged-tables", "public.cache")
     answer = a.ctl("switchover")

@@ -91,7 +91,7 @@ DO $$ BEGIN ALTER ROLE pool NOLOGIN; DROP TABLE t; RAISE 'undo'; EXCEPTION WHEN 
     "VACUUM FULL t", "CLUSTER t USING t_pkey", "CLUSTER", "CREATE INDEX CONCURRENTLY i ON t (n)", "REINDEX TABLE CONCURRENTLY t",
     "REINDEX SCHEMA public", "DROP INDEX CONCURRENTLY i", "ALTER TABLE parts DETACH PARTITION part CONCURRENTLY",
     "BEGIN", "SAVEPOINT s", "DROP TABLE t", "ROLLBACK TO s", "ROLLBACK AND CHAIN", "ROLLBACK",
-    "DEALLOCATE ALL", "DISCARD ALL", "ALTER SYSTEM SET work_mem = '5MB'"))
+    "DEALLOCATE ALL", "DISCARD ALL"))
 SANITIZED = r"""
 COPY . /source/
 RUN add-packages g++ cmake make libc6-dev libssl-dev libkrb5-dev && /source/base/cmake/fetch-postgres-headers $PG_MAJOR /headers \

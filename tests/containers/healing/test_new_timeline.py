@@ -24,6 +24,10 @@ class Container:
     def sql(self, name, statement):
         return self.shell(f'psql -p {PORTS[name]} -Atc "{statement}"')
 
+    def change(self, name, setting, value):
+        self.shell(f"echo \"{setting} = '{value}'\" >> {name}/postgresql.auto.conf")
+        self.sql(name, "SELECT pg_reload_conf()")
+
     def start(self, name):
         self.shell(f"pg_ctl start -D {name} -l {name}.log -o '-p {PORTS[name]}' -p $(which postgres-with-module)")
 
@@ -42,8 +46,7 @@ class Servers(Container):
         self.write("old", "new", "standby")
 
     def follow(self, name, primary):
-        self.sql(name, f"ALTER SYSTEM SET primary_conninfo = 'port={PORTS.get(primary, 1)}'")
-        self.sql(name, "SELECT pg_reload_conf()")
+        self.change(name, "primary_conninfo", f"port={PORTS.get(primary, 1)}")
         if not primary:
             wait_until("the stream has ended", lambda: not self.sql(name, "SELECT 1 FROM pg_stat_wal_receiver"), step=0.1)
 

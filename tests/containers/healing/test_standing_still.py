@@ -7,6 +7,7 @@ import time
 import pytest
 
 from cluster import QUICK_REPAIRS
+from configuring import edit_config
 from symptoms import conditions, lose_wal_of, narrow_link, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
@@ -72,8 +73,7 @@ def test_replay_that_waits_for_a_query_is_left_alone(quickly_repaired):
     cluster = quickly_repaired
     primary, (node, _) = cluster.primary(), cluster.standbys()
     wait_until_it_replays(node, primary)
-    node.sql("ALTER SYSTEM SET max_standby_streaming_delay = -1")
-    node.sql("SELECT pg_reload_conf()")
+    edit_config(node, max_standby_streaming_delay=-1)
     with node.connect() as reader:
         reader.sql("BEGIN; TABLE marks")
         primary.sql("DROP TABLE marks; CREATE TABLE t AS SELECT generate_series(1, 100000)")

@@ -3,6 +3,7 @@ import shutil
 import time
 
 from cluster import PGDATA, QUICK_REPAIRS
+from configuring import edit_config
 from symptoms import conditions, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
@@ -48,17 +49,17 @@ def test_setting_that_does_not_start_stops_at_one_standby(cluster):
     wait_for_condition(b, "settings-refused", a.name, 'could not access file "no_such_library"')
     assert [node.sql(STARTED) for node in (primary, b)] == started
 
-    primary.sql("ALTER SYSTEM SET huge_pages = on")
     cluster.kill()
+    (primary.folder / "postgres/postgresql.auto.conf").write_text("huge_pages = on\n")
     cluster.start()
-    wait_for_condition(a, "settings-refused", primary.name, "ALTER SYSTEM")
+    wait_for_condition(a, "settings-refused", primary.name, "huge_pages")
     assert writer.missing(cluster.wait_streaming()) == []
     new = cluster.standbys()[0]
     new.wipe("postgres")  # a clone has only the primary's memory
     new.start()
     cluster.wait_streaming()
 
-    a.exec("patronictl", "edit-config", "--force", "-p", "shared_preload_libraries=null")
+    a.exec("patronictl", "edit-config", "--force", "-p", "shared_preload_libraries=null", "-p", "huge_pages=null")
     cluster.wait_healthy()
     assert not any(map(was_set_aside, cluster.nodes))
 
@@ -70,10 +71,10 @@ until new=$(head -1 {PGDATA}/postmaster.pid 2> /dev/null) && [ "${{new:-$old}}" 
 
 def test_only_a_refused_setting_is_undone(cluster):
     primary, (a, _) = cluster.primary(), cluster.standbys()
-    a.sql("ALTER SYSTEM SET work_mem = '77MB'")
+    edit_config(a, work_mem="77MB")
     a.exec("timeout", "120", "sh", "-c", KILL_TWO_POSTMASTERS)
     assert wait_until("it runs again", lambda: a.sql("SHOW work_mem")) == "77MB"
-    assert not (a.folder / "postgres/postgresql.auto.conf.refused").exists()
+    assert not conditions(a, "settings-refused")
     cluster.wait_streaming()
 
     def change(setting, query, value):

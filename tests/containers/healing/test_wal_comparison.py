@@ -27,8 +27,7 @@ def compared(servers, name, primary):
 
 
 def delete_wal(servers, primary):
-    servers.sql(primary, "ALTER SYSTEM SET wal_keep_size = 0")
-    servers.sql(primary, "SELECT pg_reload_conf()")
+    servers.change(primary, "wal_keep_size", 0)
     for _ in range(4):
         servers.sql(primary, "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal(); CHECKPOINT")
 

@@ -1,5 +1,4 @@
 """Clients get the user's certificate, and nodes keep theirs."""
-import psycopg2
 import pytest
 
 from stores import configure, wait_for_status
@@ -45,8 +44,6 @@ def test_renewed_certificate_reaches_all_ports(make_cluster):
     assert verifies(cluster, first)
     install(folder, "crt")
     wait_until("the renewed one is shown", lambda: verifies(cluster, second))
-    with pytest.raises(psycopg2.errors.ObjectInUse):
-        primary.sql("ALTER SYSTEM SET ssl_cert_file = '/tls/server.crt'")
     cluster.wait_healthy()
     assert cluster.switch_over() is cluster.wait_healthy()
 

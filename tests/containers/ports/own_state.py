@@ -2,6 +2,7 @@
 import struct
 import time
 
+from configuring import on_one_server
 from doors import outcome, soon
 
 
@@ -86,14 +87,14 @@ def reset_leads_to_the_login(door):
 def new_default_reaches_connected_clients(door):
     session = door.connect()
     session.sql("SELECT")
-    door.admin("ALTER SYSTEM SET lock_timeout = '7min'")
+    door.admin(on_one_server("lock_timeout", "7min"))
     try:
         door.admin("SELECT pg_reload_conf()")
         assert soon("7min", lambda: door.sql("SHOW lock_timeout")) == "7min"
         time.sleep(1)  # with local reads, the guarantees allow a reload this long to reach a client that only reads
         return session.sql("SHOW lock_timeout")
     finally:
-        door.admin("ALTER SYSTEM RESET lock_timeout")
+        door.admin(on_one_server("lock_timeout"))
         door.admin("SELECT pg_reload_conf()")
 
 

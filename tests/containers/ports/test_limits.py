@@ -10,6 +10,7 @@ import pytest
 
 from applications import APP, APP_VARIABLES
 from cluster import PGDATA
+from configuring import on_one_server
 from doors import outcome, soon
 from few_sessions import SESSIONS, console, traffic
 from waiting import wait_until
@@ -216,7 +217,7 @@ def test_each_login_is_logged(node, connect):
         return node.log("postgres").count("application_name=audited")
 
     connect().close()  # this session is older than the reload
-    node.sql("ALTER SYSTEM SET log_connections = on")
+    node.sql(on_one_server("log_connections", "on"))
     node.sql("SELECT pg_reload_conf()")
     try:
         wait_until("it is on", lambda: node.sql("SHOW log_connections") == "on", step=0.1)
@@ -224,13 +225,13 @@ def test_each_login_is_logged(node, connect):
             connect(application_name="audited").close()
         assert soon(5, logged, within=5) == 5
     finally:
-        node.sql("ALTER SYSTEM RESET log_connections")
+        node.sql(on_one_server("log_connections"))
         node.sql("SELECT pg_reload_conf()")
 
 
 def test_stranger_guesses_ten_passwords_a_second_at_each_port(make_cluster):
     def guess(port):
-        return outcome(lambda: Wire(node.address, port, "wrong", user="app", database="appdb", timeout=20))
+        return outcome(lambda: Wire(node.address, port, "wrong", tls=True, user="app", database="appdb", timeout=20))
 
     def admits(port):
         return node.sql("SELECT true", port=port, **APP)
@@ -256,7 +257,7 @@ def test_untrusted_clients_share_a_tenth_of_the_sessions_only_at_the_published_p
         clients = []
         with contextlib.suppress(OSError):
             while len(clients) < 12:
-                clients.append(Wire(node.address, port, APP["password"], user="app", database="appdb"))
+                clients.append(Wire(node.address, port, APP["password"], tls=True, user="app", database="appdb"))
                 clients[-1].sql("BEGIN")
         for client in clients:
             client.close()

@@ -3,6 +3,7 @@ import struct
 
 import pytest
 
+from configuring import on_one_server
 from doors import SUPERUSER, outcome
 from local_reads import SERVER, reads_locally, stays_local
 from random_messages import FLUSH, SYNC, bind, execute, parse, query
@@ -139,13 +140,13 @@ def test_reset_drops_statements_that_the_router_could_not_keep(door):
 def test_other_defaults_keep_settings_at_the_primary(door):
     session = door.connect()
     session.sql("SET timezone = 'UTC'")
-    door.admin("ALTER SYSTEM SET timezone = 'Asia/Tokyo'")
+    door.admin(on_one_server("timezone", "Asia/Tokyo"))
     try:
         door.admin("SELECT pg_reload_conf(), pg_sleep(2)")
         reads_locally(session).sql("RESET timezone")
         assert session.parameters[b"TimeZone"] == b"Asia/Tokyo"
     finally:
-        door.admin("ALTER SYSTEM RESET timezone")
+        door.admin(on_one_server("timezone"))
         door.admin("SELECT pg_reload_conf(), pg_sleep(2)")
 
 

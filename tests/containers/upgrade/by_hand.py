@@ -2,6 +2,8 @@
 import json
 import time
 
+from configuring import edit_config
+
 DATA = "/var/lib/postgresql/data"
 WORK = f"{DATA}/pgsql_tmp.set-aside/pgsql_tmp.upgrade/work"
 BEFORE = f"{DATA}/pgsql_tmp.set-aside/pgsql_tmp.before-upgrade"
@@ -27,7 +29,7 @@ def fill(cluster):
     primary.sql(f"CREATE DATABASE {name} TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en'")
     primary.sql(CONTENT, dbname=ODD)
     primary.sql(f"ALTER DATABASE {name} SET default_transaction_read_only = on")
-    primary.sql("ALTER SYSTEM SET work_mem = '7MB'")
+    edit_config(primary, work_mem="7MB")
 
 
 def command(verb, *arguments):

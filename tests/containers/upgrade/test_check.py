@@ -5,6 +5,7 @@ import shutil
 import pytest
 
 from by_hand import DATA, LOGICAL, fill, names, pids, step
+from configuring import on_one_server
 from waiting import run, wait_until
 
 # What makes an obstacle, what the refusal must say, and the cure.
@@ -26,7 +27,7 @@ OBSTACLES = [
      'public.failing in the database "postgres"', ["DROP TABLE one"]),
     (["CREATE EXTENSION vector; CREATE VIEW same AS SELECT nullif('[1]'::vector, '[2]')"], 'VIEW same in the database "postgres"',
      ["DROP EXTENSION vector CASCADE"]),
-    (["ALTER SYSTEM SET ssl_ecdh_curve = 'none'"], "ssl_groups", ["ALTER SYSTEM RESET ssl_ecdh_curve"]),
+    ([on_one_server("ssl_ecdh_curve", "none")], "ssl_groups", [on_one_server("ssl_ecdh_curve")]),
 ]
 
 

@@ -20,7 +20,6 @@ class SettingsStage(Stage):
         super().setUp()
         self.a.ha.while_not_sync_standby = lambda restart: restart()  # it would wait for a loop of the primary
         self.data = pathlib.Path(self.a.postgresql.data_dir)
-        self.auto, self.copy = self.data / "postgresql.auto.conf", self.data / "postgresql.auto.conf.refused"
 
     def tearDown(self):
         self.assertEqual(scratch_folders(), [])
@@ -30,9 +29,6 @@ class SettingsStage(Stage):
         until(lambda: self.a.dcs.get_cluster().config.data.get("postgresql") == {"parameters": parameters})
         self.a.patroni.config.set_dynamic_configuration(self.a.dcs.get_cluster().config)
         self.a.patroni.reload_config()
-
-    def append(self, *lines):
-        self.auto.write_text(self.auto.read_text() + "".join(line + "\n" for line in lines))
 
     def notices(self):
         return [report.read(file).conditions[0].text for file in sorted(self.data.glob("refused-*"))]

@@ -3,7 +3,7 @@
 It replaces these functions of ours, so that suite does not exercise them:
 - timelines.of_checkpoint and all of wal_end: the mocks have no WAL.
 - election.unless_decided and election.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
-- All of last_settings: the mocks start no PostgreSQL, and some have no data directory.
+- All of last_settings and auto_conf: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of server messages: some tests replace `open`.
 - The mark of a rewind: some tests have no data directory.
 
@@ -17,7 +17,7 @@ import psycopg2.extensions
 import pytest
 from fluxpg import rewinding
 from fluxpg.contract import UNFINISHED
-from fluxpg_patroni import election, last_settings, planned_stop, server_messages, timelines, wal_end
+from fluxpg_patroni import auto_conf, election, last_settings, planned_stop, server_messages, timelines, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
 from patroni.ha import Ha
 
@@ -59,6 +59,7 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(wal_end.WalEnd, "ask", position_on_disk)
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
+    monkeypatch.setattr(auto_conf.Mover, "step", Mock())
     monkeypatch.setattr(planned_stop, "see_stop_through", Mock())
     monkeypatch.setattr(planned_stop, "is_for_upgrade", lambda: False)
     monkeypatch.setattr(rewinding, "begin", Mock())

@@ -67,7 +67,7 @@ def require_known_settings(major: int, data: Path) -> None:
     if (log := run(major, ["postgres", "-D", data, "-C", "port"])) is not None:
         errors = "; ".join(re.findall(r"LOG: +(.*?)(?: in file .*)?$", log, re.M))
         raise Failed(f"PostgreSQL {major} refuses a setting ({_short(errors) or reason(log)}); "
-                     "change it in POSTGRES_SETTINGS, with `patronictl edit-config` or with ALTER SYSTEM")
+                     "change it in POSTGRES_SETTINGS, or with `patronictl edit-config`")
 
 
 def server_options(settings: Mapping[str, str]) -> str:

@@ -36,28 +36,8 @@ std::uint64_t replayable_end(const Report& standby) {
   return cut ? standby.received : standby.replayed;
 }
 
-void describe_override(const std::string& name, const Report& report, NodeStatus& status) {
-  if (report.primary && report.overridden == "synchronous_standby_names") {
-    // Patroni's keys then make the standbys look guilty.
-    for (const supervisor::Code code :
-         std::initializer_list<supervisor::Code>{"not-confirming", "one-disk", "commits-wait"})
-      status.withdraw(code);
-    const bool intended = status.commits == supervisor::Commits::kAsynchronous ||
-                          status.commits == supervisor::Commits::kSingleNode;
-    if (report.alone && !intended)
-      status.commits = supervisor::Commits::kOneDisk;
-  }
-  status.add(
-      {"alter-system", name,
-       "ALTER SYSTEM has set " + report.overridden + " on " + name +
-           ", which overrides Patroni and endangers failovers. Run there: ALTER SYSTEM RESET " +
-           report.overridden + "; SELECT pg_reload_conf()"});
-}
-
 void describe_member(const std::string& name, const Report& report, const Report* primary,
                      NodeStatus& status) {
-  if (!report.overridden.empty())
-    describe_override(name, report, status);
   if (&report != primary && !report.fault.empty() && !report.down)
     status.add({"standby-fails", name, name + " does not work: " + report.fault});
   if (!report.stopped.empty()) {

@@ -61,34 +61,6 @@ void describe_settings(const NamedReports& reports, supervisor::NodeStatus& stat
                " did not start with the new settings, and runs with the last ones that worked: " +
                report->refused_settings});
     }
-    if (!report->refused_alter_system.empty()) {
-      status.add(
-          {"settings-refused", name,
-           "PostgreSQL on " + name +
-               " did not start with what ALTER SYSTEM had set. That is undone, and kept in " +
-               "postgresql.auto.conf.refused: " + report->refused_alter_system,
-           supervisor::Severity::kWarning, "ALTER SYSTEM"});
-    }
-    std::string own;
-    for (const auto& setting : report->altered) {
-      const auto shares = [&setting](const auto& other) {
-        const auto found = other.second->altered.find(setting.first);
-        return other.second->down ||
-               (found != other.second->altered.end() && found->second == setting.second);
-      };
-      if (setting.first != report->overridden && !std::ranges::all_of(reports, shares))
-        own += (own.empty() ? "" : ", ") + setting.first;
-    }
-    if (own.empty())
-      continue;
-    status.warn("setting-not-shared", name,
-                std::string("ALTER SYSTEM has set ")
-                    .append(own)
-                    .append(" on ")
-                    .append(name)
-                    .append(", and not so on all nodes. It does not outlast a switchover or "
-                            "failover. Use patronictl edit-config -p NAME=VALUE, "
-                            "and run ALTER SYSTEM RESET there"));
   }
 }
 

@@ -1,6 +1,9 @@
 #include "supervisor/daemon/postgres/variables/settings_watch.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "supervisor/core/record/patroni_config.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -17,7 +20,7 @@ constexpr Duration kAllNoticeWithin = seconds(10);  // two loops of Patroni
 // Each look would otherwise log the optional files that are missing.
 constexpr const char* kInFiles =
     "SET LOCAL log_min_messages = fatal; "
-    "SELECT DISTINCT ON (1) lower(name), setting, sourcefile FROM pg_file_settings WHERE "
+    "SELECT DISTINCT ON (1) lower(name), setting FROM pg_file_settings WHERE "
     "sourcefile !~ '/full-disk.conf$' "
     "ORDER BY 1, seqno DESC";
 
@@ -35,28 +38,37 @@ bool is_raised_limit(const std::string& name, const SqlRows& in_files) {
 
 }  // namespace
 
-std::map<std::string, std::string> overridden(const PostgresSettings& wanted,
-                                              const SqlRows& in_files) {
-  std::map<std::string, std::string> result;
+std::set<std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files) {
+  std::set<std::string> result;
   for (const auto& setting : wanted) {
     if (setting.first == "ssl_cert_file" || setting.first == "ssl_key_file")
       continue;  // see own_certificate.cpp
     const auto row =
         std::ranges::find_if(in_files, [&](const auto& each) { return each[0] == setting.first; });
-    if (row != in_files.end() && (*row)[1] == setting.second)
-      continue;
-    result[setting.first] =
-        row != in_files.end() && (*row)[2].ends_with("postgresql.auto.conf")
-            ? "ALTER SYSTEM has set it on this node. Run ALTER SYSTEM RESET " + setting.first
-            : "Patroni keeps another value, from patronictl edit-config or because the cluster "
-              "needs it";
+    if (row == in_files.end() || (*row)[1] != setting.second)
+      result.insert(setting.first);
   }
   return result;
+}
+
+std::set<std::string> moved_settings(const std::string& patroni_config) {
+  using Json = nlohmann::json;
+  const Json config = Json::parse(patroni_config, nullptr, false);
+  std::set<std::string> names;
+  if (!config.contains(FLUXPG_MOVED_SETTINGS))
+    return names;
+  for (const auto& [name, value] : config[FLUXPG_MOVED_SETTINGS].items()) {
+    const auto place = Json::json_pointer("/postgresql/parameters") / name;
+    if (config.contains(place) && config[place] == value)
+      names.insert(name);
+  }
+  return names;
 }
 
 SettingsWatch::SettingsWatch(const Surroundings& surroundings)
     : around_(surroundings),
       session_(surroundings.context),
+      moved_task_(surroundings.context.timers),
       wanted_(postgres_settings(surroundings.context.settings.postgres_settings)
                   .value_or(PostgresSettings{})) {
   const auto before =
@@ -82,9 +94,15 @@ void SettingsWatch::keep_names(const std::set<std::string>& names) {
 
 void SettingsWatch::look(const Census& census, const supervisor::NodeStatus& status) {
   is_large_ = record::outgrows_patronis_limits(status.instances);
-  if (names_.empty() && pending_.empty() && !is_large_)
-    return;
   const TimePoint now = around_.context.now().boot;
+  if (now >= next_moved_) {
+    next_moved_ = now + kWatchWhileChanging;
+    const std::string copy = around_.context.settings.postgres_data_dir + "/patroni.dynamic.json";
+    moved_task_.run([copy] { return moved_settings(read_file(copy).value_or("")); },
+                    [this](const std::set<std::string>& names) { moved_ = names; });
+  }
+  if (names_.empty() && moved_.empty() && pending_.empty() && !is_large_)
+    return;
   const bool agreed =
       census.agreed(kSettings) && census.self.serves() && !status.has("settings-refused");
   settled_ = agreed_.holds_for(agreed, now, kSettlesWithin);
@@ -115,7 +133,8 @@ void SettingsWatch::take(const SqlRows& in_files, const std::set<std::string>& p
   pending_.clear();
   // An operator who changes a setting by hand also chooses the time of the restart.
   for (const std::string& name : pending_restarts) {
-    const bool is_ours = names_.contains(name) || (is_large_ && is_raised_limit(name, in_files));
+    const bool is_ours = names_.contains(name) || moved_.contains(name) ||
+                         (is_large_ && is_raised_limit(name, in_files));
     if (is_ours && !overridden_.contains(name))
       pending_ += (pending_.empty() ? "" : ", ") + name;
   }
@@ -132,12 +151,11 @@ void SettingsWatch::describe(supervisor::NodeStatus& status) const {
                 "the change of " + pending_ + " waits for a rolling restart.");
   if (!settled_)
     return;
-  for (const auto& [name, reason] : overridden_)
+  for (const std::string& name : overridden_)
     status.warn("setting-overridden", status.self_name,
-                std::string(name)
-                    .append(" of POSTGRES_SETTINGS is not in effect: ")
-                    .append(reason)
-                    .append("."));
+                name +
+                    " of POSTGRES_SETTINGS is not in effect: Patroni keeps another value, from "
+                    "patronictl edit-config or because the cluster needs it.");
 }
 
 }  // namespace fluxpg::daemon::variables

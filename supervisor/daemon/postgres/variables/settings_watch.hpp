@@ -5,16 +5,19 @@
 #include <set>
 
 #include "supervisor/daemon/config/postgres_settings.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 #include "supervisor/daemon/postgres/variables/agreement.hpp"
 
 namespace fluxpg::daemon::variables {
 
-// Maps each wanted setting that PostgreSQL's files do not end with to the reason. A row has the
-// name, the value and the file.
-std::map<std::string, std::string> overridden(const PostgresSettings& wanted,
-                                              const SqlRows& in_files);
+// The wanted settings that PostgreSQL's files do not end with. A row has a name and its value.
+std::set<std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files);
+// The settings in Patroni's configuration that still have the value which they had in a
+// postgresql.auto.conf: see database/patroni/fluxpg_patroni/auto_conf.py. Nobody has chosen a time
+// for their restart.
+std::set<std::string> moved_settings(const std::string& patroni_config);
 
 class SettingsWatch {
  public:
@@ -30,16 +33,17 @@ class SettingsWatch {
 
   const Surroundings& around_;
   SqlSession session_;
+  BackgroundTask moved_task_;
   PostgresSettings wanted_;
   // Also those of the previous value, because taking one out can need a restart.
   std::set<std::string> names_;
-  std::map<std::string, std::string> overridden_;
+  std::set<std::string> moved_, overridden_;
   std::string pending_;  // names, with commas
   ConditionTimer agreed_, restart_due_;
   // The remover raises the limits of replication that an older release has left low.
   bool is_large_ = false;
   bool settled_ = false;  // Patroni has had the time to write the wanted values
-  TimePoint next_read_{};
+  TimePoint next_read_{}, next_moved_{};
 };
 
 }  // namespace fluxpg::daemon::variables

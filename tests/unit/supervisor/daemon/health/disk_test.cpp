@@ -57,11 +57,6 @@ TEST(Room, WritersAreEndedOnlyWhileTheDiskStillFills) {
   EXPECT_TRUE(overdraft.take(gigabyte(63), true));
 }
 
-TEST(AutoConf, OnlyPatronisSettingsAreOverrides) {
-  EXPECT_EQ(overridden_setting("# primary_conninfo\nwork_mem = 'primary_conninfo'\n"), "");
-  EXPECT_EQ(overridden_setting("work_mem = '1MB'\n\n Synchronous_standby_names=''"), "synchronous_standby_names");
-}
-
 TEST(Progress, FilesTellACloneFromARestore) {
   const std::filesystem::path data = testing::TempDir() + "progress-" + std::to_string(::getpid());
   const auto put = [&data](const char* name, const std::string& content) {

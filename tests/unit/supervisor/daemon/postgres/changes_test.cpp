@@ -114,9 +114,15 @@ TEST(ChangedSettings, ReplaceAndRestoreTheFirstValues) {
 }
 
 TEST(ChangedSettings, OverridesAreFound) {
-  const auto found =
-      overridden({{"a", "1"}, {"b", "1"}, {"c", "1"}}, {{"a", "1", "/postgresql.conf"}, {"b", "2", "/postgresql.auto.conf"}});
-  EXPECT_TRUE(!found.contains("a") && found.at("b").starts_with("ALTER SYSTEM") && found.at("c").starts_with("Patroni"));
+  EXPECT_EQ(overridden({{"a", "1"}, {"b", "1"}, {"c", "1"}}, {{"a", "1"}, {"b", "2"}}), (std::set<std::string>{"b", "c"}));
+}
+
+TEST(ChangedSettings, MovedOneIsTheOperatorsOnceItChanges) {
+  EXPECT_EQ(moved_settings(R"({"moved_from_auto_conf": {"a": "1", "b": "1", "c": "1"},
+                               "postgresql": {"parameters": {"a": "1", "b": "2", "d": "1"}}})"),
+            std::set<std::string>{"a"});
+  for (const char* other : {"", "[]", "{}", R"({"moved_from_auto_conf": 1})", R"({"moved_from_auto_conf": {"a": "1"}, "postgresql": 1})"})
+    EXPECT_TRUE(moved_settings(other).empty()) << other;
 }
 
 }  // namespace

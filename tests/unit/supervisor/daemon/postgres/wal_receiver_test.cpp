@@ -38,7 +38,6 @@ struct FenceTest : ::testing::Test {
       std::filesystem::create_directories(files / name);
     settings.postgres_data_dir = files / "data";
     files.write("data/postgresql.conf", conf("n3"));
-    files.write("data/postgresql.auto.conf", "work_mem = '8MB'\n");
     files.write("data/postmaster.pid", "9000000\n");
     files.write("proc/9000000/stat", "9000000 (postgres) S 1 1");
     files.write(receiver + "/stat", std::to_string(child) + " (postgres) S 9000000 1");
@@ -93,8 +92,8 @@ TEST_F(FenceTest, IsConfirmedWithoutReceiver) {
 TEST_F(FenceTest, ReceiverThatStaysIsError) { expect_error("has not ended"); }
 
 TEST_F(FenceTest, UnreadableFileIsError) {
-  for (const std::string& name : std::vector<std::string>{"data/postmaster.pid", "data/postgresql.conf", "data/postgresql.auto.conf",
-                                                          "proc", "proc/9000000/stat", receiver + "/stat", receiver + "/cmdline"}) {
+  for (const std::string& name : std::vector<std::string>{"data/postmaster.pid", "data/postgresql.conf", "proc", "proc/9000000/stat",
+                                                          receiver + "/stat", receiver + "/cmdline"}) {
     std::filesystem::rename(files / name, files / "aside");
     std::filesystem::create_directory(files / name);  // not even root can read that as a file
     expect_error(name);
@@ -120,11 +119,6 @@ TEST_F(FenceTest, ReceiverOutOfSightHasNotEnded) {
   fence.end("n3");
   std::filesystem::remove_all(files / "proc");
   EXPECT_NE(outcome(), "");
-}
-
-TEST_F(FenceTest, AlteredConninfoIsError) {
-  files.write("data/postgresql.auto.conf", "primary_conninfo = 'host=198.18.0.3'\n");
-  expect_error("overrides primary_conninfo");
 }
 
 }  // namespace

@@ -158,13 +158,6 @@ TEST_F(ThreeNodes, ThirdNodeSpeaksAcrossACutLink) {
   EXPECT_EQ(pass(1).problems.size(), 1U);
 }
 
-TEST_F(ThreeNodes, OverrideIsBlamedInsteadOfStandbys) {
-  agent.add(supervisor::not_confirming("node-2", ""));
-  reports[1].overridden = "synchronous_standby_names", reports[1].alone = true;
-  EXPECT_THAT(sentences(pass(1)), ElementsAre(HasSubstr("ALTER SYSTEM RESET synchronous_standby_names")));
-  EXPECT_EQ(pass(1).commits, supervisor::Commits::kOneDisk);
-}
-
 TEST_F(ThreeNodes, CloneTakesItsSizeFromThePrimary) {
   reports[1].total_mb = 400;
   reports[3].work = "clones the database", reports[3].done_mb = 100;
