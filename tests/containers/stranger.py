@@ -24,9 +24,8 @@ def read_patroni(address):
 
 
 def stay_silent(*addresses):
-    """Keeps 200 connections to each port, for 15 minutes at most. Half of those to PostgreSQL name a user first."""
-    body = b"\0\3\0\0user\0replicator\0replication\0true\0\0"
-    hello = (len(body) + 4).to_bytes(4, "big") + body
+    """Keeps 200 connections to each port, for 15 minutes at most. Half of those to PostgreSQL ask for TLS first."""
+    hello = (8).to_bytes(4, "big") + (80877103).to_bytes(4, "big")
     sockets = {(address, port, number): None for address in addresses for port in PORTS for number in range(200)}
     greeted = set()
     end = time.monotonic() + 900

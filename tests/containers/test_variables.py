@@ -10,7 +10,7 @@ import pytest
 
 import stores
 from applications import APP_VARIABLES, Steady, make_table, steady
-from configuring import edit_config
+from symptoms import edit_config
 from waiting import run, wait_until
 
 ODD = r""" $$'"\:#%s,= {a}${B}`;ä€*"""

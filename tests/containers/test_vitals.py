@@ -1,8 +1,7 @@
 """`status` rests on what the nodes measure."""
 import pytest
 
-from configuring import edit_config
-from symptoms import narrow_link, passes_health_check, timeline, wait_for_problem, wal_rests
+from symptoms import edit_config, narrow_link, passes_health_check, timeline, wait_for_problem, wal_rests
 from waiting import run, wait_until
 
 

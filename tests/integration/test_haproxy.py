@@ -57,7 +57,7 @@ def ask(address, source="127.0.0.1"):
     """Returns what the server says, or "" if it closes the connection."""
     try:
         with socket.create_connection(address, timeout=20, source_address=(source, 0)) as client:
-            client.sendall(b"who?")
+            client.sendall(bytes.fromhex("0000000804d2162f"))  # asks for TLS, as an untrusted client must
             return client.recv(100).decode()
     except ConnectionError:
         return ""

@@ -150,7 +150,7 @@
       becomes: true
 
 - name: plain-login-gets-the-reason
-  test: containers/ports/test_untrusted.py::test_plain_login_is_refused_with_the_reason[6432]
+  test: containers/operating/test_untrusted.py::test_plain_login_is_refused_with_the_reason[6432]
   changes:
     - file: database/pool/src/passwords.c
       text: rule != NULL && rule->rule_method != AUTH_TYPE_REJECT

@@ -15,8 +15,6 @@ static bool is_on_in_files(void) {
   ConfigVariable* line = NULL;
   ConfigVariable* last = NULL;
   ParseConfigFile(ConfigFileName, false, NULL, 0, CONF_FILE_START_DEPTH, DEBUG1, &line, &last);
-  ParseConfigFile(PG_AUTOCONF_FILENAME, false, NULL, 0, CONF_FILE_START_DEPTH, DEBUG1, &line,
-                  &last);
   // The last line wins.
   bool is_on = false;
   for (; line != NULL; line = line->next) {

@@ -7,8 +7,7 @@ import time
 import pytest
 
 from cluster import QUICK_REPAIRS
-from configuring import edit_config
-from symptoms import conditions, lose_wal_of, narrow_link, wait_for_condition, was_set_aside
+from symptoms import conditions, edit_config, lose_wal_of, narrow_link, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
 OWN_COMMITS = "postgres/pgsql_tmp.set-aside/own-commits"

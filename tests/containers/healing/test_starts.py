@@ -3,8 +3,7 @@ import shutil
 import time
 
 from cluster import PGDATA, QUICK_REPAIRS
-from configuring import edit_config
-from symptoms import conditions, wait_for_condition, was_set_aside
+from symptoms import conditions, edit_config, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
 STARTED = "SELECT pg_postmaster_start_time()"

@@ -2,8 +2,8 @@
 import struct
 import time
 
-from configuring import on_one_server
 from doors import outcome, soon
+from symptoms import on_one_server
 
 
 def tenants_read_their_own_rows(door):

@@ -10,9 +10,9 @@ import pytest
 
 from applications import APP, APP_VARIABLES
 from cluster import PGDATA
-from configuring import on_one_server
 from doors import outcome, soon
 from few_sessions import SESSIONS, console, traffic
+from symptoms import on_one_server
 from waiting import wait_until
 from wire import Wire, message, string
 

@@ -3,10 +3,10 @@ import struct
 
 import pytest
 
-from configuring import on_one_server
 from doors import SUPERUSER, outcome
 from local_reads import SERVER, reads_locally, stays_local
 from random_messages import FLUSH, SYNC, bind, execute, parse, query
+from symptoms import on_one_server
 from waiting import wait_until
 from wire import message
 

@@ -2,7 +2,7 @@
 import json
 import time
 
-from configuring import edit_config
+from symptoms import edit_config
 
 DATA = "/var/lib/postgresql/data"
 WORK = f"{DATA}/pgsql_tmp.set-aside/pgsql_tmp.upgrade/work"

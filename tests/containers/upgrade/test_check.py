@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from by_hand import DATA, LOGICAL, fill, names, pids, step
-from configuring import on_one_server
+from symptoms import on_one_server
 from waiting import run, wait_until
 
 # What makes an obstacle, what the refusal must say, and the cure.

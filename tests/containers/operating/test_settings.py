@@ -5,8 +5,7 @@ import psycopg2
 import pytest
 
 from applications import APP, APP_VARIABLES
-from configuring import edit_config
-from symptoms import conditions, wait_for_condition
+from symptoms import conditions, edit_config, wait_for_condition
 from waiting import wait_until
 
 ODD = "it's \\ $HOME \"ü\" # 100%"
