@@ -22,10 +22,10 @@ def test_values_of_the_primary_outlast_the_update(make_cluster, image, order):
     primary.sql("SELECT pg_reload_conf()")
     if order == "standbys first":
         for node in standbys:
-            node.sql("ALTER SYSTEM SET datestyle = german")
+            node.sql("ALTER SYSTEM SET work_mem = '77MB'")
             update(node, image)
             cluster.wait_healthy()
-            assert shown(node) == OF_PRIMARY and node.sql("SHOW datestyle") == "ISO, MDY"
+            assert shown(node) == OF_PRIMARY and node.sql("SHOW work_mem") != "77MB"
         update(primary, image)
     elif order == "primary first":
         for node in (primary, *standbys):

@@ -66,7 +66,9 @@ def test_settings_of_the_set_up_reach_all_nodes_and_outlast_etcd(make_cluster):
     assert not conditions(primary, "settings-refused")
 
     edit_config(primary, datestyle="sql, dmy")
-    wait_for_all(cluster, "datestyle", "SQL, DMY")
+    style = "SELECT reset_val FROM pg_settings WHERE name = 'DateStyle'"  # psycopg2 sets its own
+    wait_until("all nodes have it", lambda: {node.sql(style) for node in cluster.nodes} == {"SQL, DMY"})
+    assert all(node.patroni()["state"] == "running" for node in cluster.nodes)
     cluster.kill()
     for node in cluster.nodes:
         node.wipe("etcd")
