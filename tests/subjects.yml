@@ -206,6 +206,7 @@ pool:
     - "!containers/ports/test_real_applications.py::test_running_redmine_*"
     - containers/test_applications.py
     - containers/manual/test_tasks.py::test_manual_connects_*
+    - containers/operating/test_untrusted.py
     - update/test_pool_beside_release.py
     - postgres/*-6432]
 
@@ -327,6 +328,7 @@ ports:
     - containers/test_connecting.py
     - containers/test_security.py
     - containers/healing/test_evidence.py::test_port_*
+    - containers/operating/test_untrusted.py
     - containers/ports/test_limits.py::test_stranger_*
     - containers/ports/test_pool.py
     - containers/ports/test_same_answers.py
@@ -421,17 +423,22 @@ membership:
 
 settings:
   code:
+    - database/patroni/fluxpg_patroni/auto_conf.py
     - database/patroni/fluxpg_patroni/last_settings.py
     - database/patroni/fluxpg_patroni/scratch_server.py
     - database/patroni/fluxpg_patroni/setting_files.py
     - database/patroni/patches/12-wrong-evidence.patch
     - database/patroni/patches/16-change-during-start.patch
+    - database/patroni/patches/26-auto-conf.patch
     - database/tools/bin/check-settings
     - supervisor/daemon/config/postgres_settings.*
     - supervisor/daemon/postgres/settings_check.*
     - supervisor/daemon/postgres/variables
+  uses: [database/extension/unsafe_ddl.c]
   tests:
     - containers/test_variables.py
+    - containers/operating/test_settings.py
+    - update/test_settings_of_release.py
     - containers/healing/test_starts.py::*setting*
     - containers/manual/test_tasks.py::test_manual_configures_*
     - containers/manual/test_short_tasks.py::test_manual_changes_*

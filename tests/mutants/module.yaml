@@ -56,6 +56,14 @@
       before: load_file("$libdir/libpqwalreceiver", false);
       add: return;
 
+- name: alter-system-is-refused
+  test: containers/operating/test_settings.py::test_alter_system_is_refused_everywhere
+  symptom: DID NOT RAISE
+  changes:
+    - file: database/extension/unsafe_ddl.c
+      text: is_being_set_up() && !RecoveryInProgress()
+      becomes: true
+
 - name: own-wal-is-checked
   test: containers/healing/test_new_timeline.py::test_damaged_bytes_come_from_the_primary
   symptom: 'differ: byte'

@@ -1,7 +1,7 @@
 // Makes a digest of the settings that can change a query's result.
 //
 // The standby's session gets the client's own settings, as in a move. But the defaults of the two
-// servers may differ, for example after ALTER SYSTEM. So the primary reports this digest, and the
+// servers may differ, for example during a change. So the primary reports this digest, and the
 // standby refuses a read unless its own is equal.
 //
 // That digest says nothing about a client that logs in or changes its settings at the standby. For

@@ -112,7 +112,7 @@ LEADER_KEY_SOCKET = f"{POSTGRES_RUN}/leader-key"  # where the module asks Patron
 SERVER_MESSAGES = f"{POSTGRES_RUN}/testimony.jsonl"
 UPGRADE_STOP = f"{POSTGRES_RUN}/upgrade-stop"  # while this file is locked, a Patroni that stops keeps the leader key
 
-# The reports of the tools: see common/report.py. Patroni's two lie beside PostgreSQL's socket.
+# The reports of the tools: see common/report.py. Patroni's lies beside PostgreSQL's socket.
 REPORTS = f"{POSTGRES_RUN}/reports"
 BACKUP_SETTINGS = "/etc/pgbackrest/fluxpg.json"  # only exists if backups or a restore are asked for
 BACKUP_REPORT = f"{REPORTS}/backups.json"
@@ -122,7 +122,9 @@ UPGRADE_REPORT = f"{REPORTS}/upgrade.json"
 DATA_DIRECTORY_REPORT = f"{REPORTS}/data-directory.json"
 DUMPS_PERMIT = f"{REPORTS}/dumps-permit.json"  # from fluxpgd: see backup/dumps/shelf.py
 REFUSED_SETTINGS = "refused-settings"
-REFUSED_ALTER_SYSTEM = "refused-alter-system"
+
+# A key of Patroni's dynamic configuration: see database/patroni/fluxpg_patroni/auto_conf.py.
+MOVED_SETTINGS = "moved_from_auto_conf"
 
 OWNERS_LIBRARY = "$libdir/fluxpg_owners"  # database/extension/owners_rights.c
 IMPORT_SUBSCRIPTION = "fluxpg_import"

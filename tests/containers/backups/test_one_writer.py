@@ -5,6 +5,7 @@ import time
 
 import pytest
 
+from cluster import PGDATA
 from stores import (archive, backups, copy_beside, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, wait_for_status)
 from test_alerts import Receiver
@@ -109,7 +110,8 @@ def test_copy_leaves_a_subscription_alone(make_cluster, names):
              "PUBLICATION everything WITH (create_slot = off, copy_data = off)")
     archive(real)
     real.sql("ALTER SUBSCRIPTION feed DISABLE")  # as during a restart. This is not in the store yet
-    real.sql("ALTER SYSTEM SET archive_timeout = 0")
+    # Patroni's own files would win over any other.
+    real.exec("sh", "-c", f"echo 'archive_timeout = 0' >> {PGDATA}/postgresql.conf")
     real.sql("SELECT pg_reload_conf()")
     real.sql("INSERT INTO t SELECT generate_series(1, 100)", dbname="source")
     assert "pages are right" in real.exec("runuser", "-u", "postgres", "--", "python3", "-c", TRIAL).stdout

@@ -3,6 +3,7 @@ import pytest
 
 from doors import PASSWORD, outcome, soon
 from local_reads import SERVER, reads_locally
+from symptoms import on_one_server
 from test_local_reads import test_read_sees_each_earlier_commit  # noqa: F401
 from test_local_state import test_held_cursor_moves_with_its_rows_and_position, test_login_is_local_and_that_of_the_primary  # noqa: F401
 from test_local_transactions import (test_transaction_counts_for_a_connection_limit,  # noqa: F401
@@ -98,7 +99,7 @@ def test_logins_are_logged_if_that_step_is_listed(shared, door, steps, lines):
     primary = shared.primary()
     door.host = primary.address
     door.sql("SELECT 1")  # this session is older than the reload
-    primary.sql(f"ALTER SYSTEM SET log_connections = '{steps}'")
+    primary.sql(on_one_server("log_connections", steps))
     try:
         primary.sql("SELECT pg_reload_conf()")
         wait_until("it is set", lambda: primary.sql("SHOW log_connections") == steps)
@@ -108,7 +109,7 @@ def test_logins_are_logged_if_that_step_is_listed(shared, door, steps, lines):
         wait_until("the log is complete", lambda: f"after {door.role}" in primary.log("postgres"))
         assert logged() == lines
     finally:
-        primary.sql("ALTER SYSTEM RESET log_connections")
+        primary.sql(on_one_server("log_connections"))
         primary.sql("SELECT pg_reload_conf()")
 
 

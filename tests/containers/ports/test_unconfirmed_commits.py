@@ -117,8 +117,9 @@ def test_module_survives_other_libraries_and_leaves_no_trace(make_cluster):
     for libraries in ("pg_stat_statements", "auto_explain"):
         assert wait_until("PostgreSQL has the library", lambda: node.sql("SHOW shared_preload_libraries") == libraries)
         before = node.sql("SHOW fluxpg.changes")
-        node.sql("ALTER SYSTEM SET shared_preload_libraries = auto_explain")
+        node.sql(f"CREATE ROLE with_{libraries}")
         assert node.sql("SHOW fluxpg.changes") != before
+        node.exec("patronictl", "edit-config", "--force", "-p", "shared_preload_libraries=auto_explain")
         node.stop()
         node.start()
     traces = node.exec("grep", "-rlE", r"fluxpg\.so|with-module", "/var/lib/postgresql/data", check=False).stdout.split()

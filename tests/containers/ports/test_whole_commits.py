@@ -10,6 +10,7 @@ import pytest
 from distances import apart
 from doors import SUPERUSER, outcome, soon
 from local_reads import SERVER, reads_locally
+from symptoms import on_one_server
 from wire import message, string
 
 pytestmark = pytest.mark.together("local_reads")
@@ -88,14 +89,14 @@ def test_cancel_during_the_wait_for_a_holder_fails_no_commit(door):
 
 def test_reader_follows_a_reload_of_the_primary(shared, door):
     reader, primary = reads_locally(door.connect()), shared.primary()
-    primary.sql("ALTER SYSTEM SET timezone = 'Asia/Tokyo'")
+    primary.sql(on_one_server("timezone", "Asia/Tokyo"))
     primary.sql("SELECT pg_reload_conf()")
     try:
         expected = "1970-01-01 09:00:00+09 primary"
         assert soon(expected, lambda: reader.sql(f"SELECT to_timestamp(0) || ' ' || {SERVER}"), within=5) == expected
         assert {time.sleep(0.1) or reader.sql("SELECT to_timestamp(0)::text") for _ in range(10)} == {expected.removesuffix(" primary")}
     finally:
-        primary.sql("ALTER SYSTEM RESET timezone")
+        primary.sql(on_one_server("timezone"))
         primary.sql("SELECT pg_reload_conf()")
 
 
