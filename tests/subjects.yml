@@ -65,7 +65,7 @@ import:
     - database/tools/fluxpg/importing
     - database/extension/importing.c
     - supervisor/daemon/postgres/tools
-  uses: [database/tools/fluxpg/common]
+  uses: [database/tools/fluxpg/common, database/extension/subscriptions.c]
   tests:
     - containers/moving_in
     - "!containers/moving_in/test_own_certificate.py"

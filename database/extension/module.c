@@ -58,6 +58,7 @@ static void start_parts(void) {
   tablespaces_start_server();
   unsafe_ddl_start_server();
   importing_start_server();
+  subscriptions_start_server();
   held_cursors_start_server();
   creation_start_server();
   following_start_server();
@@ -88,6 +89,7 @@ static void start_server(void) {
 static void begin_session(Port* port, int status) {
   pool_certificate_begin_session(port);
   creation_begin_session(port);
+  superusers_begin_session(port);
   if (status != STATUS_OK)
     return;
   reserve_begin_session(port);

@@ -1,7 +1,9 @@
 """Change data capture with failover slots."""
 import json
 import re
+import time
 
+from sources import source_beside
 from waiting import run, wait_until
 
 
@@ -65,6 +67,26 @@ def test_consumer_misses_no_acknowledged_row(make_cluster):
     wait_for_copies(cluster)
     cluster.standbys()[0].kill()
     wait_for_all_rows()
+
+
+def test_subscription_gets_again_what_a_failover_has_lost(make_cluster):
+    cluster = make_cluster()
+    primary = cluster.wait_healthy()
+    with source_beside(cluster, 0, "--wal_level=logical") as source:
+        for server in (source, primary):
+            server.sql("CREATE TABLE fed (n int PRIMARY KEY)")
+        source.sql("INSERT INTO fed VALUES (1); CREATE PUBLICATION feed FOR TABLE fed")
+        primary.sql(f"CREATE SUBSCRIPTION feed CONNECTION '{source.url()}' PUBLICATION feed")
+        wait_until("the table is copied", lambda: primary.sql("SELECT srsubstate = 'r' FROM pg_subscription_rel"))
+        primary.exec("kill", "-STOP", *(pid for pid, in primary.rows("SELECT pid FROM pg_stat_replication")))
+        source.sql("INSERT INTO fed VALUES (2)")
+        wait_until("the primary has the row", lambda: primary.sql("SELECT count(*) = 2 FROM fed"), step=0.2)
+        time.sleep(3)  # for its report
+        primary.kill()
+        successor = cluster.primary()
+        source.sql("INSERT INTO fed VALUES (3)")
+        wait_until("the subscription goes on", lambda: successor.sql("SELECT max(n) = 3 FROM fed"))
+        assert successor.sql("SELECT count(*) FROM fed") == 3, "a row was skipped"
 
 
 def test_consumer_that_confirms_nothing_blocks_no_switchover(make_cluster):

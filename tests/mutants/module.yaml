@@ -64,6 +64,22 @@
       text: is_being_set_up() && !RecoveryInProgress()
       becomes: true
 
+- name: untrusted-superuser-is-refused
+  test: containers/operating/test_untrusted.py::test_no_superuser_gets_in
+  symptom: DID NOT RAISE
+  changes:
+    - file: database/extension/superusers.c
+      text: OidIsValid(role) && superuser_arg(role)
+      becomes: '!OidIsValid(role)'
+
+- name: subscription-reports-wait
+  test: containers/test_capture.py::test_subscription_gets_again_what_a_failover_has_lost
+  symptom: a row was skipped
+  changes:
+    - file: database/extension/subscriptions.c
+      text: SyncRepRequested()
+      becomes: true
+
 - name: own-wal-is-checked
   test: containers/healing/test_new_timeline.py::test_damaged_bytes_come_from_the_primary
   symptom: 'differ: byte'

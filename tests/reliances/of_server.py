@@ -135,18 +135,19 @@ def check_new_timeline(rig):
 def check_subscription_reports(rig):
     """A subscription reports its position with walrcv_send."""
     def source_may_forget():
-        return rig.sql(f"SELECT confirmed_flush_lsn >= '{end}' FROM pg_replication_slots", "source") == "t"
+        return int(rig.sql(f"SELECT count(*) FROM pg_replication_slots WHERE confirmed_flush_lsn >= '{end}'", "source"))
 
     rig.start_cluster()
     rig.start_primary("wal_level = logical", name="source")
     rig.sql("CREATE PUBLICATION everything FOR ALL TABLES", "source")
-    rig.sql(f"CREATE SUBSCRIPTION {contract.IMPORT_SUBSCRIPTION} CONNECTION 'port={PORTS['source']} dbname=postgres' "
-            "PUBLICATION everything WITH (copy_data = false)")
+    for name in (contract.IMPORT_SUBSCRIPTION, "of_a_user"):
+        rig.sql(f"CREATE SUBSCRIPTION {name} CONNECTION 'port={PORTS['source']} dbname=postgres' "
+                "PUBLICATION everything WITH (copy_data = false)")
     rig.sql("INSERT INTO t VALUES (2)", "source")
-    wait_until(lambda: rig.sql("SELECT count(*) FROM t") == "2")
+    wait_until(lambda: rig.sql("SELECT count(*) FROM t") == "3")
     with rig.without_wal("standby"):
         end = rig.sql("INSERT INTO t VALUES (3) RETURNING pg_current_wal_insert_lsn()", "source")
-        wait_until(lambda: rig.sql("SELECT count(*) FROM t") == "3")
+        wait_until(lambda: rig.sql("SELECT count(*) FROM t") == "5")
         time.sleep(2.5)  # two reports
         assert not source_may_forget()
-    wait_until(source_may_forget)
+    wait_until(lambda: source_may_forget() == 2)

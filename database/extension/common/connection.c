@@ -16,9 +16,13 @@ PQcommMethods* wrap_socket(const PQcommMethods** below) {
   return copy;
 }
 
-bool is_from_pool(const Port* port) {
+bool is_from(const Port* port, const char* address) {
   const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
-  return peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(FLUXPG_FROM_POOLS);
+  return peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(address);
+}
+
+bool is_from_pool(const Port* port) {
+  return is_from(port, FLUXPG_FROM_POOLS);
 }
 
 const char* take_startup_parameter(Port* port, const char* name) {

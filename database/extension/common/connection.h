@@ -16,5 +16,8 @@ const char* take_startup_parameter(Port* port, const char* name);
 // Appends a text and its zero byte. Unlike pq_sendstring(), it ignores the client's encoding.
 void put_text(StringInfo to, const char* text);
 
+// HAProxy connects from another address for each kind of client.
+bool is_from(const Port* port, const char* address);
+
 // True for the address that only the pools have. With TLS, pool_certificate.c checks the claim.
 bool is_from_pool(const Port* port);

@@ -1,4 +1,4 @@
-"""An untrusted client needs TLS at each port."""
+"""An untrusted client needs TLS at each port, and cannot be a superuser."""
 import socket
 import ssl
 import struct
@@ -20,6 +20,7 @@ together = pytest.mark.together("untrusted")
 
 def distrust_the_test(cluster):
     """Only afterwards, because the fixtures log in as the superuser."""
+    cluster.primary().sql("CREATE ROLE imported SUPERUSER LOGIN PASSWORD 'weak'")
     for node in cluster.nodes:
         node.stop()
     for node in cluster.nodes:
@@ -103,6 +104,16 @@ def test_plain_request_to_cancel_works(nodes, port):
             session.cancel()
             with pytest.raises(Refused, match="57014"):
                 session.result()
+
+
+@together
+def test_no_superuser_gets_in(nodes):
+    for node in nodes:
+        for port in (5432, 5433, 5434):
+            for password in ("weak", "wrong"):
+                with pytest.raises(Refused, match="28000.*cannot log in as a superuser"):
+                    Wire(node.address, port, password, user="imported", database="appdb", tls=True)
+        node.exec("psql", "postgresql://imported:weak@127.0.0.1:5433/appdb", "-c", "SELECT")
 
 
 @together

@@ -35,7 +35,7 @@ def open_source(address: Address) -> Session:
 
 
 def conninfo(origin: Address) -> str:
-    """For the subscription, which otherwise waits for a silent source without a limit (database/extension/importing.c)."""
+    """For the subscription, which otherwise waits for a silent source without a limit (database/extension/subscriptions.c)."""
     return str(psycopg2.extensions.make_dsn(origin.url, password=origin.password, tcp_user_timeout=30000))
 
 

@@ -160,7 +160,7 @@ class Roles:
             self._make_user(target)
         self._give_passwords(target, self.rows)
         if supers := [role for role, row in self.rows.items() if row["rolsuper"] and not is_reserved(role) and role != self.user]:
-            self.notes.append(f"These are superusers as in the source, and TRUSTED_NETWORKS does not limit them: {some(supers)}.")
+            self.notes.append(f"These are superusers as in the source, so they can log in only from TRUSTED_NETWORKS: {some(supers)}.")
 
     def _make_user(self, target: Session) -> None:
         before, user = self.names.replaced or self.user, identifier(self.user)
