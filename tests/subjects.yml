@@ -32,6 +32,7 @@ backups:
     - containers/backups
     - containers/test_backups.py
     - containers/test_restores.py
+    - containers/operating/test_lost_database.py
     - containers/upgrade/test_backups_across.py
     - update/test_backups_of_release.py
     - containers/test_variables.py::test_backups_*
@@ -45,7 +46,7 @@ dumps:
   code: [database/tools/fluxpg/backup/dumps, supervisor/core/postgres/health/dump_*, supervisor/daemon/health/dumps,
          supervisor/core/postgres/repair/way_back.*]
   uses: [supervisor/core/postgres/health/room.*, supervisor/daemon/health/disk_*]
-  tests: [containers/backups/test_dumps.py, containers/backups/test_code_in_database.py, update/test_dump_of_release.py]
+  tests: [containers/backups/test_dumps*, containers/backups/test_code_in_database.py, update/test_dump_of_release.py]
 
 upgrade:
   code:
@@ -413,6 +414,7 @@ membership:
     - containers/test_recovery.py
     - containers/test_stops.py
     - containers/test_wiped.py
+    - containers/operating/test_lost_database.py
     - containers/healing/test_moves.py
     - containers/manual/test_own_hosts.py
     - containers/manual/test_on_flux.py::test_smallest_*
@@ -682,7 +684,7 @@ tasks/configure:
   tests: [containers/manual/test_tasks.py::test_manual_configures_*]
 tasks/connect:
   code: [docs/tasks/connect.md, docs/tasks/when-paged.md]
-  tests: [containers/manual/test_tasks.py::test_manual_connects_*, long/test_n8n.py]
+  tests: [containers/manual/test_tasks.py::test_manual_connects_*, containers/manual/test_migrations.py, long/test_n8n.py]
 tasks/deploy-on-flux:
   code: [docs/tasks/deploy-on-flux.md, docs/tasks/diagnose.md]
   tests: [containers/manual/test_on_flux.py::test_manual_deploys_*]

@@ -40,7 +40,7 @@ from pathlib import Path
 
 from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
-from . import commands, extract, look, restore_test, restore, service, settings, wal_queue
+from . import commands, extract, reach, restore_test, restore, service, settings, wal_queue
 from .dumps import commands as dump_commands
 from .dumps import copies, making, shelf
 from .errors import Failed
@@ -51,7 +51,7 @@ VERBS: dict[str, Verb] = {
     "run": service.run, "restore": restore.restore, "check": commands.check, "prove": restore_test.run,
     "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
     "give-up-wal": lambda _: wal_queue.make_room(settings.WAL), "activate": commands.activate, "take-over": commands.take_over,
-    "look": look.show,
+    "look": reach.look,
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 ON_A_NODE = Path(SUPERVISOR_SOCKET)
 

@@ -1,18 +1,22 @@
 """Tells before any long work whether a moment can be restored, and from which stanza."""
+import json
 import math
+import os
+import re
 import time
-from typing import NamedTuple
+from pathlib import Path
+from typing import Any, NamedTuple
 
 from ..common import majors
 from ..common.text import some, utc
 from . import eras, store, writer
-from .claim import Claim
+from .claim import Claim, time_left
 from .eras import Era
 from .errors import Failed, Superseded
 from .inventory import Inventory
 from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
-from .settings import AS_OF, SOURCE, Settings
+from .settings import AS_OF, CONF, SOURCE, Settings
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
@@ -35,7 +39,7 @@ def _why_empty(own: Settings, conf: str) -> str:
         return f"the bucket had no backup in {store.path(conf)} at {own.as_of}, or keeps no versions of that time. Correct RESTORE_AS_OF"
     if store.has_only_deleted_files(conf):
         return (f"the backups in {store.path(conf)} were deleted, but the bucket keeps old versions. Set RESTORE_AS_OF to a time just "
-                "before the deletion")
+                "before the deletion" + ", and RESTORE to latest" * (not own.restore))
     if others := store.paths_beside(conf):
         return (f"the repository has no backup in {store.path(conf)}, but it has some in {some(others)}. "
                 f"Correct the path, which is {variable}")
@@ -95,3 +99,30 @@ def may_lack(claim: Claim | None, moment: float) -> bool:
         return False
     is_stuck = 0 < claim.stuck_since < min(claim.at - ON_ITS_WAY, moment + ON_ITS_WAY)
     return is_stuck or claim.at + ON_ITS_WAY < moment
+
+
+def _require_writable(folder: Path) -> None:
+    """If a share is not mounted on the host, Docker makes its folder for root, and that looks empty."""
+    present = next(each for each in (folder, *folder.parents) if each.exists())
+    if not os.access(present, os.W_OK):
+        raise Failed(f"{present} is empty and not writable, as if its share were not mounted. Mount the share, and let the user "
+                     "postgres, whose id is 999, read and write that folder")
+
+
+def _contents(own: Settings) -> dict[str, Any]:
+    if any(store.backups_in(Stanza(CONF, name)) for name in store.stanzas(CONF)):
+        watch = writer.look(writer.kept_watch(writer.WATCH_BEFORE_RESTORE))
+        writer.keep_watch(watch, writer.WATCH_BEFORE_RESTORE)
+        return {"holds": "backups", "claim_was_renewed": watch.seen, "claim_lasts": math.ceil(time_left(watch))}
+    if store.has_only_deleted_files(CONF):
+        return {"holds": "traces", "why": _why_empty(own, CONF)}
+    if not store.is_provably_empty(CONF):
+        return {"holds": "traces", "why": f"the repository has no complete backup in {store.path(CONF)}, but that path is not empty"}
+    if re.search("^repo1-type=(posix|cifs)$", Path(CONF).read_text(), re.M):
+        _require_writable(Path(store.path(CONF)))
+    return {"holds": "nothing"}
+
+
+def look(own: Settings) -> None:
+    """Tells fluxpgd what the repository holds, while no node has a database. fluxpgd decides what follows from that."""
+    print(json.dumps(_contents(own)))

@@ -1,9 +1,13 @@
-"""Reads POSTGRES_INITDB_ARGS and IMPORT_FROM. No I/O."""
+"""Reads POSTGRES_INITDB_ARGS and IMPORT_FROM."""
 import getopt
+import ipaddress
 import re
 import shlex
+import socket
 from typing import NamedTuple
 from urllib.parse import quote, unquote
+
+import psycopg2.extensions
 
 from ..common.errors import Failed
 
@@ -77,3 +81,24 @@ def address(text: str) -> Address:
     user = quote(unquote(found["user"]), safe="") + "@" if found["user"] else ""
     url = f"postgresql://{user}{found['place'].replace(' ', '%20')}?{'&'.join(parameters)}"
     return Address(url, unquote(password), found["place"], allows_empty)
+
+
+def _is_public(host: str) -> bool:
+    try:
+        found = socket.getaddrinfo(host, None)
+    except (OSError, UnicodeError):
+        return True  # the name may be known when libpq asks
+    return any(ipaddress.ip_address(place[0]).is_global for *_, place in found)
+
+
+def source_address(text: str) -> Address:
+    """Demands TLS of a source in the Internet. By itself, libpq goes on without TLS if the server offers none."""
+    given = address(text)
+    try:
+        parameters = psycopg2.extensions.parse_dsn(given.url)
+    except psycopg2.ProgrammingError:
+        return given  # no connection is made with it, and the attempt says why
+    hosts = parameters.get("hostaddr", parameters["host"]).split(",")
+    if "sslmode" in parameters or not any(map(_is_public, hosts)):
+        return given
+    return given._replace(url=f"{given.url}&sslmode=require")

@@ -9,8 +9,7 @@ from ..common import majors
 from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, importing, incomplete, publisher, samples, source
-from .arguments import ON, Address, initdb_options
-from .encryption import source_address
+from .arguments import ON, Address, initdb_options, source_address
 from .errors import first_error, megabytes, some
 from .node import open_source
 from .roles import is_md5_of, is_reserved

@@ -28,7 +28,7 @@ from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
 from . import check, comparison, finish, following, incomplete, leftovers, opening, publisher, record, setback
-from .encryption import source_address
+from .arguments import source_address
 from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Progress, Record

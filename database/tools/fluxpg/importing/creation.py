@@ -19,8 +19,7 @@ from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..contract import CREATION_REPORT
 from . import following, importing, leftovers, record, setback
-from .arguments import InitdbOptions, initdb_options
-from .encryption import source_address
+from .arguments import InitdbOptions, initdb_options, source_address
 from .errors import first_error
 from .node import Node, conninfo
 from .server import Server

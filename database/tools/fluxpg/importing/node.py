@@ -10,8 +10,7 @@ from ..common import cluster, majors, owners
 from ..common.errors import Failed
 from ..common.session import Session
 from . import pool, record
-from .arguments import Address, address
-from .encryption import ADVICE, NO_TLS, source_address
+from .arguments import Address, address, source_address
 from .errors import first_error
 
 # With these, both sides print a value alike. Compiling would take longer than most of our queries.
@@ -30,7 +29,8 @@ def open_source(address: Address) -> Session:
         pool.require_own_sessions(address)
         return prepared(Session(address.url, password=address.password))
     except psycopg2.Error as error:
-        advice = f". {ADVICE}" if NO_TLS in str(error) else ""
+        lacks_tls = "server does not support SSL" in str(error)
+        advice = ". Turn on TLS there, or add sslmode=disable to the URL to send the password and all rows unencrypted" * lacks_tls
         raise Failed(f"{address.place} cannot be read: {first_error(str(error))}{advice}") from None
 
 

@@ -4,7 +4,7 @@ import socket
 import pytest
 from psycopg2.extensions import parse_dsn
 
-from fluxpg.importing import encryption
+from fluxpg.importing.arguments import source_address
 
 KNOWN = {"db.internal": "10.0.0.5", "db.example.com": "8.8.8.8"}
 
@@ -21,4 +21,4 @@ def own_names(monkeypatch):
     ("db.example.com/shop?sslmode=disable", "disable"), ("db.example.com/shop?sslmode=verify-ca", "verify-ca"),
     ("db.internal/shop", None), ("127.0.0.1/shop", None), ("198.18.0.1:1,198.18.0.2:2/shop", None)])
 def test_public_source_needs_tls(place, mode):
-    assert parse_dsn(encryption.source_address(f"postgresql://me:secret@{place}").url).get("sslmode") == mode
+    assert parse_dsn(source_address(f"postgresql://me:secret@{place}").url).get("sslmode") == mode
