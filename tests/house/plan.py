@@ -79,7 +79,7 @@ READERS = {
                      "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
                      *(TOOLS + name + ".py" for name in ("backup/restore_test", "backup/records", "backup/recovery", "importing/errors",
-                                                         "importing/following", "importing/schema", "upgrade/programs",
+                                                         "importing/following", "importing/node", "importing/schema", "upgrade/programs",
                                                          "upgrade/rehearsal", "common/refusals"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
