@@ -25,4 +25,4 @@ repair: containers/test_repair.py::test_standbys_replace_damaged_files[etcd_db-f
 backups in S3, and a drill: containers/backups/test_one_writer.py::test_drill_changes_nothing_in_the_store[s3]
 import: containers/moving_in/test_following.py::test_following_survives_a_failover_and_finishes
 the page: containers/test_page.py::test_page_keeps_text_as_text_and_refuses_strangers
-a rolling update, backup and restore: update/test_update.py::test_update_keeps_rows_and_backups[fabb2044]
+a rolling update, backup and restore: update/test_update.py::test_update_keeps_rows_and_backups[49ea0e7e]

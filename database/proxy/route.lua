@@ -150,6 +150,12 @@ local function confirms(name, port)
   return exchange("OPTIONS /primary HTTP/1.0\r\n\r\n", servers.primary[name]:get_addr():match("^[^:]*"), tonumber(port)):match(" 200 ")
 end
 
+-- While nobody knows the holder of the leader key, the chosen server may have become a standby with old data since its last check.
+local function still_leads(name)
+  if not checking or route and route.primary ~= "-" then return true end
+  return confirms(name, servers.is_primary[name]:get_addr():match("%d+$"))
+end
+
 -- False if this node's PostgreSQL is down, starts or stops. After one failed login, PgBouncer refuses its clients instead of letting
 -- them wait, so its connections must not get there meanwhile. A slow server counts as open while it is the chosen primary: one that
 -- cleans up after a crash is silent too, but fluxpgd has then lost its session.
@@ -173,12 +179,12 @@ local function await(role, is_ready, at_most)
   return act.DENY
 end
 
-core.register_action("await", { "tcp-req" }, function(_, role) return await(role) end, 1)
+core.register_action("await", { "tcp-req" }, function(_, role) return await(role, role == "primary" and still_leads) end, 1)
 core.register_action("await_confirmed", { "tcp-req" }, function(_, port)
   return await("primary", function(name) return confirms(name, port) end)
 end, 1)
 core.register_action("await_open", { "tcp-req" }, function(_, port)
-  return await("primary", function(name) return name ~= "own" or is_open(port) end, POOL_WAITS)
+  return await("primary", function(name) return (name ~= "own" or is_open(port)) and still_leads(name) end, POOL_WAITS)
 end, 1)
 core.register_action("deny_unless_open", { "tcp-req" }, function(_, port) return is_open(port) and act.CONTINUE or act.DENY end, 1)
 

@@ -18,7 +18,7 @@ namespace {
 using nlohmann::json;
 using Names = std::set<std::string>;
 
-constexpr const char* kLastRelease = "fabb2044";
+constexpr const char* kLastRelease = "49ea0e7e";
 
 std::map<std::string, std::uint64_t> counters_of_last_release() {
   for (const Sample& sample : samples_of("json")) {

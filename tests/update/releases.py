@@ -9,11 +9,12 @@ import pytest
 from cluster import ROOT
 from waiting import run
 
-LAST_RELEASE = "fabb2044"
+LAST_RELEASE = "49ea0e7e"
+RELEASE_0_5 = "fabb2044"
 RELEASE_0_4 = "d7314ccc"
 RELEASE_0_3 = "358753f9"
 # The last three are 0.2.0, the second 0.1.0 and the first.
-RELEASES = (LAST_RELEASE, RELEASE_0_4, RELEASE_0_3, "e92f632", "ec1d2b7", "3bfee28")
+RELEASES = (LAST_RELEASE, RELEASE_0_5, RELEASE_0_4, RELEASE_0_3, "e92f632", "ec1d2b7", "3bfee28")
 
 
 def is_built(commit):

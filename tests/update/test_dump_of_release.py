@@ -1,6 +1,6 @@
 """A dump that 0.5.0 has made is verified and extracted by this version."""
 from applications import APP, APP_VARIABLES, make_table
-from releases import LAST_RELEASE, needs, released_image
+from releases import RELEASE_0_5, needs, released_image
 from waiting import wait_until
 
 # That release notes neither the inner function nor the time zone.
@@ -11,9 +11,9 @@ CREATE FUNCTION key(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT public.
 CREATE TABLE people (name text, short text GENERATED ALWAYS AS (key(name)) STORED); INSERT INTO people VALUES ('Zoë in ')"""
 
 
-@needs(LAST_RELEASE)
+@needs(RELEASE_0_5)
 def test_dump_stays_readable(make_cluster, image):
-    cluster = make_cluster(1, image=released_image(LAST_RELEASE), env={**APP_VARIABLES, "POSTGRES_SETTINGS": "timezone=Europe/Berlin"})
+    cluster = make_cluster(1, image=released_image(RELEASE_0_5), env={**APP_VARIABLES, "POSTGRES_SETTINGS": "timezone=Europe/Berlin"})
     make_table(cluster)
     node, = cluster.nodes
     node.sql(CONTENT, **APP)

@@ -7,7 +7,7 @@ import textwrap
 import pytest
 
 from cluster import ROOT
-from releases import LAST_RELEASE, RELEASE_0_3, RELEASE_0_4, needs, released_image
+from releases import LAST_RELEASE, RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, needs, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
 from symptoms import wait_for_condition
 from waiting import wait_until
@@ -74,7 +74,7 @@ def update_all_at_once(cluster, image):
 
 
 @pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=needs(each))
-                                                     for each in (RELEASE_0_4, RELEASE_0_3, "e92f632", "ec1d2b7"))])
+                                                     for each in (RELEASE_0_5, RELEASE_0_4, RELEASE_0_3, "e92f632", "ec1d2b7"))])
 def test_update_keeps_rows_and_backups(make_cluster, image, release):
     """Only the last release is replaced node by node."""
     saved = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
