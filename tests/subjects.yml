@@ -225,6 +225,7 @@ local-reads:
     - database/pool
     - database/extension/commits.*
     - database/extension/common
+    - database/extension/leases
     - database/extension/module.c
     - database/extension/pool
     - database/extension/session.c
@@ -265,6 +266,10 @@ module:
     - containers/healing/test_habits.py
     - containers/healing/test_module.py
     - containers/healing/test_new_timeline.py
+    - containers/healing/test_own_lease.py
+    - containers/healing/test_replaced_primary.py
+    - containers/operating/test_untrusted.py::test_no_superuser_*
+    - containers/test_capture.py::test_subscription_*
     - containers/ports/test_same_answers.py
     - containers/ports/test_unconfirmed_commits.py
     - containers/ports/test_whole_commits.py
@@ -329,6 +334,7 @@ ports:
     - containers/test_connecting.py
     - containers/test_security.py
     - containers/healing/test_evidence.py::test_port_*
+    - containers/healing/test_replaced_primary.py
     - containers/operating/test_untrusted.py
     - containers/ports/test_limits.py::test_stranger_*
     - containers/ports/test_pool.py
@@ -385,6 +391,7 @@ failover:
     - containers/test_failover.py
     - containers/test_stops.py
     - containers/healing/test_moves.py
+    - containers/healing/test_replaced_primary.py
     - native/Postgres.*
     - harness/Harness.*
     - "!harness/Harness.Flux*"

@@ -27,6 +27,7 @@
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/version.h"
+#include "database/extension/leases/former_primary.h"
 #include "database/extension/leases/leadership.h"
 #include "database/extension/leases/leases.h"
 #include "database/extension/leases/own_lease.h"
@@ -46,6 +47,7 @@ static void start_parts(void) {
   process_log_start_server();
   leases_start_server();
   own_lease_start_server();
+  former_primary_start_server();
   streams_start_server();
   alterations_start_server();
   waits_start_server();

@@ -64,6 +64,14 @@
       text: is_being_set_up() && !RecoveryInProgress()
       becomes: true
 
+- name: former-primary-waits-for-successor
+  test: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
+  symptom: DID NOT RAISE
+  changes:
+    - file: database/extension/leases/former_primary.c
+      text: return !has_heard_of_primary;
+      becomes: return false;
+
 - name: untrusted-superuser-is-refused
   test: containers/operating/test_untrusted.py::test_no_superuser_gets_in
   symptom: DID NOT RAISE

@@ -24,6 +24,7 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/standbys.h"
+#include "database/extension/leases/former_primary.h"
 #include "database/extension/leases/leader_key.h"
 #include "database/extension/leases/leadership.h"
 #include "database/extension/leases/leases.h"
@@ -170,6 +171,7 @@ static bool is_of_cluster(const Port* port) {
 void leadership_begin_session(const Port* port) {
   if (is_of_cluster(port))
     return;
+  former_primary_begin_session(port);
   wrap_socket(&socket_below)->putmessage = put_message;
   add_hooks((Hooks){
       .before_query = check_before_query,

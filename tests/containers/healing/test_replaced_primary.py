@@ -8,11 +8,9 @@ import pytest
 from applications import APP, APP_VARIABLES
 from test_commits import replication_into, send
 from waiting import NOT_YET, run, wait_until
-from wire import Wire
+from wire import Refused, Wire
 
 PORTS = (5432, 5433, 6432)
-# A standby may be behind at its own port. The other two ports must not lead to one.
-QUESTION = "SELECT n FROM counter WHERE {port} <> 5432 OR NOT pg_is_in_recovery()"
 ASK_HAPROXY = """
 import socket, sys
 from fluxpg.contract import HAPROXY_SOCKET
@@ -85,7 +83,7 @@ class Readers:
         while not self._ended.wait(0.1):
             # Wire asserts that a server agrees to TLS, which one that stops does not.
             with contextlib.suppress(*NOT_YET, AssertionError), log_in(node, port, timeout=20 if keeps else 2) as session:
-                session.prepare("read", QUESTION.format(port=port))
+                session.prepare("read", "TABLE counter")
                 while not self._ended.wait(0.05):
                     least = self.acknowledged
                     for value, in session.execute("read"):
@@ -96,12 +94,16 @@ class Readers:
 
 def test_primary_that_is_cut_off_gives_no_old_value(cluster):
     old, others = cluster.primary(), cluster.standbys()
-    with Readers(old) as readers, cut_off(old, others):
+    with contextlib.ExitStack() as partition, Readers(old) as readers:
+        partition.enter_context(cut_off(old, others))
         readers.acknowledged = raise_counter(cluster.primary(others))
         wait_until("it has become a standby", lambda: old.sql("SELECT pg_is_in_recovery()"))
         with pytest.raises(NOT_YET):
             old.sql("SELECT 1", port=5433, timeout=5, **APP)
+        with pytest.raises(Refused, match="57P03.*may have been replaced"), log_in(old, 5432) as session:
+            session.sql("TABLE counter")
     assert readers.old == set()
+    wait_until("it answers as a standby", lambda: old.sql("TABLE counter", **APP) == readers.acknowledged)
 
 
 def test_primary_that_wakes_up_gives_no_old_value(cluster):
