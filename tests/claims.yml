@@ -11,6 +11,7 @@ local reads:
   - containers/ports/test_local_transactions.py::test_transaction_moves_with_its_savepoints_settings_and_time
 local reads are never stale: harness/Harness.late-standby
 a failover keeps all commits, also in a partition: harness/Harness.Killed
+a replaced primary gives no old value: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
 the harness notices a lost row: harness/Harness.RowsAreLostWithoutQuorumCommit
 Flux replaces a host: harness/Harness.host-replaced
 a dead member is removed: native/Native.dead_unlisted_voter_is_evicted_once
@@ -23,6 +24,7 @@ a lost majority: containers/test_recovery.py::test_lost_majority_is_recovered_an
 a majority that returns empty: containers/test_wiped.py::test_primary_replaces_wiped_standbys
 repair: containers/test_repair.py::test_standbys_replace_damaged_files[etcd_db-filenode_map]
 backups in S3, and a drill: containers/backups/test_one_writer.py::test_drill_changes_nothing_in_the_store[s3]
+new nodes restore the backups by themselves: containers/operating/test_lost_database.py::test_rows_are_back_after_each_loss_of_all_volumes
 import: containers/moving_in/test_following.py::test_following_survives_a_failover_and_finishes
 the page: containers/test_page.py::test_page_keeps_text_as_text_and_refuses_strangers
 a rolling update, backup and restore: update/test_update.py::test_update_keeps_rows_and_backups[49ea0e7e]
