@@ -141,6 +141,8 @@ def test_versioned_bucket_expires_and_outlasts_a_deletion(make_cluster):
     add_rows(node, 3)
     lose_all_nodes(cluster)
     assert numbers(cluster.primary()) == [1, 2, 3], "the variable was left in place"
+    lose_all_nodes(cluster, RESTORE=None, RESTORE_AS_OF="2026-01-01")
+    assert numbers(cluster.primary()) == [1, 2, 3], "it has no effect on an automatic restore"
 
 
 def test_only_a_store_that_answers_is_provably_empty(make_cluster):

@@ -102,11 +102,13 @@ def restore(own: Settings) -> None:
 
 def _choose(own: Settings) -> tuple[str, float, str]:
     """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
-    if own.restore and not own.restore_point and _has_outlived_source():
+    if not own.restore:
+        return CONF, LATEST, ""  # RESTORE_FROM and RESTORE_AS_OF may be left over
+    if not own.restore_point and _has_outlived_source():
         return CONF, LATEST, (f"that is this app's own latest state, because it has gone on after the end of {own.restore_from}. To restore "
                               "that one again, set another BACKUP_PATH")
     if not own.restore_point:
-        return _source(own), LATEST, ""
+        return SOURCE, LATEST, ""
     remark = ""
     if (found := writer.read_claim(CONF)) and (restore_point := claim.noted_as(found, own.restore_point)):
         if not (own.as_of or _reads_another_store()) or _has_gone_on(found, restore_point):
@@ -155,7 +157,7 @@ def _describe(outcome: Outcome, remark: str) -> str:
 
 def _restore(own: Settings) -> None:
     end_restore_workers(NEW)
-    if own.problem or own.restore_problem:
+    if own.problem or (own.restore and own.restore_problem):
         raise Failed(own.problem or own.restore_problem)
     if set(os.listdir(DATA)) - {"lost+found", SET_ASIDE}:
         raise Failed(f"{DATA} is not empty")
