@@ -10,7 +10,7 @@ from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, large_objects, rows, sequences, tables
 from .arguments import Address
-from .errors import first_error, some
+from .errors import ANEW, first_error, some
 from .incomplete import OUTDATED, Missing
 from .node import open_source
 from .tables import Pair, Table
@@ -116,7 +116,7 @@ def later_writes(address: Address, stored: Mapping[str, Any]) -> str:
     if not names:
         return ""
     return (f"{OUTDATED}, and this database lacks the changes of {some(names)}. Keep the source. Stop its application and import again "
-            "with empty volumes, or copy those changes yourself.")
+            f"with {ANEW}, or copy those changes yourself.")
 
 
 def notes_of_later_writes(address: Address, stored: Mapping[str, Any]) -> list[str]:

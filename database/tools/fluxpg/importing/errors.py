@@ -1,6 +1,9 @@
 """Turns what went wrong into one sentence."""
 import re
 
+# New nodes would restore the backups of this copy instead.
+ANEW = "empty volumes (and another BACKUP_PATH, if there are backups)"
+
 
 def first_error(output: str, most: int = 400) -> str:
     """Leaves out the statement and the row that PostgreSQL's tools print after an error, because they may hold secrets."""

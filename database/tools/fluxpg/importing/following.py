@@ -14,7 +14,7 @@ from ..common.report import Condition, Report
 from ..common.session import Session
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
 from . import arrival, catalog, incomplete, leftovers, lookups, publisher, read_only, record
-from .errors import first_error, may_pass, megabytes, some
+from .errors import ANEW, first_error, may_pass, megabytes, some
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
 
@@ -27,8 +27,8 @@ STOPPED = Path(POSTGRES_RUN, "import-stopped")  # why catching up has failed, an
 WARNED = Path(POSTGRES_RUN, "import-warned")  # the last answer, while nothing is left but an acknowledgement
 LONGEST_WAIT = 30  # seconds for which such an answer is held back
 CONNECTS_WITHIN = 15  # seconds
-AGAIN = "Run `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, run `fluxpgctl import open`"
-KEEP = "Begin again with empty volumes, or keep it with `fluxpgctl import open`"
+AGAIN = f"Run `fluxpgctl import cancel`, and begin again with {ANEW}. If the source is lost, run `fluxpgctl import open`"
+KEEP = f"Begin again with {ANEW}, or keep it with `fluxpgctl import open`"
 CANCELLED = f"the import was cancelled, so this database lacks the source's later writes, and takes none. {KEEP}"
 FOLLOWS = Condition("import-follows", "", "applications cannot write here yet. Stop their writes to the source, then run "
                     "`fluxpgctl import finish` on the primary", "warning")
