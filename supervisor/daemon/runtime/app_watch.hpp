@@ -20,13 +20,16 @@ class AppWatch {
   void describe(supervisor::NodeStatus& status) const;
 
  private:
-  void take_history(const http::Result& result);
+  void take_history(const std::string& base_url, const http::Result& result);
+  std::set<std::string> public_secrets() const;
   void tell_agent();
 
   const Context& context_;
   supervisor::AppSeen seen_;
-  std::set<std::string> public_secrets_;  // the names of their variables
-  bool shows_them_now_ = false;
+  // The names of variables. A backend that lags may show a former specification, so each answer
+  // replaces the first set. The second one has those whose present values were found.
+  std::set<std::string> shown_now_;
+  std::set<std::string> shown_earlier_;
   bool asks_ = false;
 };
 

@@ -152,6 +152,17 @@ def test_public_secrets_give_no_new_database(make_cluster):
     assert "POSTGRES_SUPERUSER_PASSWORD in" in said and "POSTGRES_PASSWORD" not in said
 
 
+def test_former_specification_of_a_lagging_backend_holds_nothing_up(make_cluster):
+    cluster = make_cluster(1, start=False)
+    app = FluxApp(cluster)
+    node, = cluster.nodes
+    app.list([node], environment=["POSTGRES_PASSWORD=of the former specification"])
+    app.start(node)
+    assert_waits([node], "everybody can read")
+    app.list([node])
+    cluster.wait_healthy()
+
+
 def test_flux_app_without_a_volume_gets_no_database(make_cluster):
     cluster = make_cluster(1, start=False)
     node, = cluster.nodes
