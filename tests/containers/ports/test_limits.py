@@ -255,7 +255,7 @@ def test_stranger_guesses_ten_passwords_a_second_at_each_port(make_cluster):
 def test_untrusted_clients_share_a_tenth_of_the_sessions_only_at_the_published_port(make_cluster):
     def admitted_at(port):
         clients = []
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError, AssertionError):  # the second, if HAProxy closes before it answers the request for TLS
             while len(clients) < 12:
                 clients.append(Wire(node.address, port, APP["password"], tls=True, user="app", database="appdb"))
                 clients[-1].sql("BEGIN")
