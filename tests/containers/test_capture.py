@@ -1,4 +1,5 @@
 """Change data capture with failover slots."""
+import functools
 import json
 import re
 import time
@@ -73,18 +74,19 @@ def test_subscription_gets_again_what_a_failover_has_lost(make_cluster):
     cluster = make_cluster()
     primary = cluster.wait_healthy()
     with source_beside(cluster, 0, "--wal_level=logical") as source:
-        for server in (source, primary):
-            server.sql("CREATE TABLE fed (n int PRIMARY KEY)")
-        source.sql("INSERT INTO fed VALUES (1); CREATE PUBLICATION feed FOR TABLE fed")
-        primary.sql(f"CREATE SUBSCRIPTION feed CONNECTION '{source.url()}' PUBLICATION feed")
+        publish = functools.partial(source.sql, database="postgres")
+        for sql in (publish, primary.sql):
+            sql("CREATE TABLE fed (n int PRIMARY KEY)")
+        publish("INSERT INTO fed VALUES (1); CREATE PUBLICATION feed FOR TABLE fed")
+        primary.sql(f"CREATE SUBSCRIPTION feed CONNECTION '{source.url(database='postgres')}' PUBLICATION feed")
         wait_until("the table is copied", lambda: primary.sql("SELECT srsubstate = 'r' FROM pg_subscription_rel"))
         primary.exec("kill", "-STOP", *(pid for pid, in primary.rows("SELECT pid FROM pg_stat_replication")))
-        source.sql("INSERT INTO fed VALUES (2)")
+        publish("INSERT INTO fed VALUES (2)")
         wait_until("the primary has the row", lambda: primary.sql("SELECT count(*) = 2 FROM fed"), step=0.2)
         time.sleep(3)  # for its report
         primary.kill()
         successor = cluster.primary()
-        source.sql("INSERT INTO fed VALUES (3)")
+        publish("INSERT INTO fed VALUES (3)")
         wait_until("the subscription goes on", lambda: successor.sql("SELECT max(n) = 3 FROM fed"))
         assert successor.sql("SELECT count(*) FROM fed") == 3, "a row was skipped"
 

@@ -174,7 +174,7 @@ def test_broken_database_leaves_the_others_their_dump(make_cluster):
     node.sql(NOISE, [10], **APP)
     node.sql("CREATE DATABASE side")
     node.sql("CREATE TABLE lost AS SELECT 1", dbname="side")
-    file = node.sql("SELECT pg_relation_filepath('lost')", dbname="side")[0][0]
+    file = node.sql("SELECT pg_relation_filepath('lost')", dbname="side")
     node.sql("CHECKPOINT")
     node.exec("rm", f"{PGDATA}/{file}")
 

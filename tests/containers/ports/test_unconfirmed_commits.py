@@ -115,9 +115,10 @@ def test_restarted_primary_shows_only_confirmed_commits(cluster, end):
 def test_module_survives_other_libraries_and_leaves_no_trace(make_cluster):
     node = make_cluster(1, env={"POSTGRES_SETTINGS": "shared_preload_libraries=pg_stat_statements"}).wait_healthy()
     for libraries in ("pg_stat_statements", "auto_explain"):
+        wait_until("it takes writes", node.is_primary)
         assert wait_until("PostgreSQL has the library", lambda: node.sql("SHOW shared_preload_libraries") == libraries)
         before = node.sql("SHOW fluxpg.changes")
-        node.sql(f"CREATE ROLE with_{libraries}")
+        node.sql("ALTER ROLE postgres CREATEDB")
         assert node.sql("SHOW fluxpg.changes") != before
         node.exec("patronictl", "edit-config", "--force", "-p", "shared_preload_libraries=auto_explain")
         node.stop()
