@@ -3,8 +3,9 @@ import functools
 import json
 import re
 import time
+from urllib.parse import quote
 
-from sources import source_beside
+from sources import PASSWORD, source_beside
 from waiting import run, wait_until
 
 
@@ -78,7 +79,7 @@ def test_subscription_gets_again_what_a_failover_has_lost(make_cluster):
         for sql in (publish, primary.sql):
             sql("CREATE TABLE fed (n int PRIMARY KEY)")
         publish("INSERT INTO fed VALUES (1); CREATE PUBLICATION feed FOR TABLE fed")
-        primary.sql(f"CREATE SUBSCRIPTION feed CONNECTION '{source.url(database='postgres')}' PUBLICATION feed")
+        primary.sql("CREATE SUBSCRIPTION feed CONNECTION %s PUBLICATION feed", [source.url(quote(PASSWORD, safe=""), "postgres")])
         wait_until("the table is copied", lambda: primary.sql("SELECT srsubstate = 'r' FROM pg_subscription_rel"))
         primary.exec("kill", "-STOP", *(pid for pid, in primary.rows("SELECT pid FROM pg_stat_replication")))
         publish("INSERT INTO fed VALUES (2)")

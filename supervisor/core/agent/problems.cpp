@@ -142,6 +142,19 @@ void tell_decisions(const Now& now, const Observation& facts, const Reconciler& 
   tell_ballot(now, facts, members.collector(), out);
 }
 
+// Patroni only clones while etcd names a database. A node that is down may still have that one.
+std::string database_only_in_etcd(const Now& now, const Observation& facts) {
+  const auto has_data = [&facts](const auto& other) {
+    return facts.alive(other.first) && !other.second.info.system_id.empty();
+  };
+  if (facts.view.database().empty() || !facts.view.list_is_current(now) ||
+      facts.host.postgres_data || std::ranges::any_of(facts.gossip.members(), has_data))
+    return "";
+  return "no running node has the database that etcd names. If all its copies are lost, also "
+         "delete etcd's volume on all nodes, on Flux with a hard redeploy. They then restore "
+         "their backups";
+}
+
 void tell_database(const Now& now, const Observation& facts, const Database& database,
                    NodeStatus& out) {
   const record::PatroniCluster& cluster = database.cluster();
@@ -182,6 +195,8 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
   out.add({"sick-primary-stays", cluster.primary,
            report::sick_primary_stays(cluster.primary, obstacle)});
   out.add({"no-primary", "", missing_primary(cluster, facts)});
+  if (cluster.primary.empty())
+    out.add({"no-database", "", database_only_in_etcd(now, facts)});
   for (const std::string& name : nodes_that_confirm_nothing(cluster, facts))
     out.add(not_confirming(name, ""));
 }

@@ -107,6 +107,15 @@ def test_no_restore_begins_while_the_old_cluster_renews_its_claim(make_cluster):
     assert_waits([new], "has just written to the backup repository")
 
 
+def test_etcd_that_outlives_the_database_is_named(make_cluster):
+    cluster = make_cluster(1)
+    node = cluster.wait_healthy()
+    node.kill()
+    node.wipe("postgres")
+    node.start()
+    assert "[no-database]" in wait_for_status(node, "delete etcd's volume")
+
+
 def test_old_app_waits_for_one_command(make_cluster):
     cluster = make_cluster(start=False)
     app = FluxApp(cluster)
