@@ -18,6 +18,7 @@ backups:
     - database/extension/drops.c
     - database/extension/owners_rights.c
     - database/pgbackrest
+    - "!*.md"
     - database/patroni/fluxpg_patroni/restored.py
     - database/patroni/patches/13-restore.patch
     - supervisor/daemon/config/backup_url.*
