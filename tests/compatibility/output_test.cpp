@@ -37,6 +37,7 @@ supervisor::NodeStatus full_status() {
   s.counters = counters_of_last_release();
   s.writable = true;
   s.postgres_major = 17;
+  s.system_id = "7000000000000000001";
   s.backups = "a sentence";
   for (const char* figure :
        {"problems", "newest", "bytes", "verified", "interval", "wal_waiting", "age", "at_risk", "intact", "oldest", "timeline"})
