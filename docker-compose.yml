@@ -60,7 +60,8 @@ services:
     stop_grace_period: 2s
     depends_on: [mock-flux-api]
     logging: *logging
-    environment: {POSTGRES_PORT: "${POSTGRES_PORT:-5432}", PATRONI_API_PORT: "${PATRONI_API_PORT:-8008}", POOL_PORT: "${POOL_PORT:-6432}"}
+    environment: {POSTGRES_PORT: "${POSTGRES_PORT:-5432}", PATRONI_API_PORT: "${PATRONI_API_PORT:-8008}", POOL_PORT: "${POOL_PORT:-6432}",
+                  REPLICA_PORT: "${REPLICA_PORT:-5434}"}
     command: [haproxy, -db, -f, /etc/haproxy/haproxy.cfg, -f, /etc/haproxy/gateway.cfg]
     healthcheck: {test: [CMD, pg_isready, -q, -h, 127.0.0.1, -p, "5433"], interval: 10s}
     networks: {cluster: {ipv4_address: 198.18.0.3}}

@@ -114,3 +114,12 @@ def test_failover_works_without_daemon(cluster):
         node.exec("supervisorctl", "start", "updater")
     old.start()
     cluster.wait_healthy()
+
+
+def test_former_primary_answers_at_the_port_of_the_standbys(cluster):
+    primary = cluster.primary()
+    primary.sql("CREATE TABLE kept AS SELECT 7")
+    cluster.kill(*cluster.standbys())
+    wait_until("it has become a standby", lambda: primary.sql("SELECT pg_is_in_recovery()"))
+    for host in (primary.address, f"{cluster.subnet}.3"):
+        wait_until(f"{host} answers", lambda: primary.sql("TABLE kept", host=host, port=5434) == 7)
