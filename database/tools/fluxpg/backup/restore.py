@@ -105,8 +105,8 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     if not own.restore:
         return CONF, LATEST, ""  # RESTORE_FROM and RESTORE_AS_OF may be left over
     if not own.restore_point and _has_outlived_source():
-        return CONF, LATEST, (f"that is this app's own latest state, because it has gone on after the end of {own.restore_from}. To restore "
-                              "that one again, set another BACKUP_PATH")
+        return CONF, LATEST, (f"that is this app's own latest state, because it has gone on after the end of {own.restore_from}. "
+                              "To restore that one again, set another BACKUP_PATH")
     if not own.restore_point:
         return SOURCE, LATEST, ""
     remark = ""

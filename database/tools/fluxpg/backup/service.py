@@ -144,9 +144,9 @@ def of_restore(own: Settings, said: Report, ownership: Ownership) -> Report:
     if time.time() - at < TELL_OF_RESTORE:
         first += f". This database was restored up to {end}"
     if at and own.imports:
-        problems.append(peers.failure("import", f"IMPORT_FROM was not used, because the repository had a backup. This database was restored "
-                                                f"up to {end}. To accept that, remove IMPORT_FROM. To import instead, begin again with "
-                                                "empty volumes and another BACKUP_PATH"))
+        problems.append(peers.failure("import", f"IMPORT_FROM was not used, because the repository had a backup. This database was "
+                                                f"restored up to {end}. To accept that, remove IMPORT_FROM. To import instead, begin again "
+                                                "with empty volumes and another BACKUP_PATH"))
     # Nobody may have been watching the restore, so these last.
     with contextlib.suppress(FileNotFoundError):
         problems.append(peers.failure("incomplete", f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. Later "
@@ -154,7 +154,7 @@ def of_restore(own: Settings, said: Report, ownership: Ownership) -> Report:
     with contextlib.suppress(FileNotFoundError):
         text = f"{(DATA / SUBSCRIPTION_GAP).read_text()}. To end this warning, delete {DATA / SUBSCRIPTION_GAP} on all nodes"
         problems.append(peers.failure("subscriptions", text)._replace(severity="warning"))
-    if own.restore_from:
+    if own.restore and own.restore_from:
         first += f". Remove RESTORE_FROM: a later restore would read the backups of {own.restore_from}"
     return said._replace(summary=first, conditions=problems)
 

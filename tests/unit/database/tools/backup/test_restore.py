@@ -24,7 +24,8 @@ def test_time_that_an_older_release_has_used_is_not_restored_again(monkeypatch, 
     assert (conf, moment == LATEST) == (CONF if goes_on else SOURCE, goes_on)
 
 
-@pytest.mark.parametrize("own_at, source_at, has_backups, wanted", [(9000, 1000, True, CONF), (9000, None, True, CONF), (9000, 8900, True, SOURCE),
+@pytest.mark.parametrize("own_at, source_at, has_backups, wanted", [(9000, 1000, True, CONF), (9000, None, True, CONF),
+                                                                    (9000, 8900, True, SOURCE),
                                                                     (9000, 1000, False, SOURCE), (None, 1000, False, SOURCE)])
 def test_second_app_that_has_outlived_the_first_keeps_its_own_state(monkeypatch, own_at, source_at, has_backups, wanted):
     renewed = {CONF: own_at, SOURCE: source_at}
