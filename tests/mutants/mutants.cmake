@@ -80,7 +80,7 @@ if(FLUXPG_TESTS)
   add_dependencies(tests-tidy write-mutants)  # clang-tidy reads list.inc
 
   # The unit tests run the product's own sources. tests/sim/mutants.py runs them again as PROGRAM-mutants.
-  foreach(test discovery_test gossip_core_test health_test life_test router_test supervisor_test upgrade_test verdict_test)
+  foreach(test discovery_test gossip_core_test health_test life_test router_test sim_test supervisor_test upgrade_test verdict_test)
     fluxpg_link_again(${test} ${test}-mutants ${CMAKE_CURRENT_LIST_DIR}/from_environment.cpp)
     fluxpg_link_mutants(${test}-mutants)
     add_dependencies(tests-proof ${test}-mutants)

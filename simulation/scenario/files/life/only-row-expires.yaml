@@ -3,7 +3,6 @@ runs: [sim, real]
 nodes: 1
 instances: 1
 spares: 1
-kills: [founds-before-old-nodes-call]
 lasts: 7m
 faults:
   - {at: 1s, fault: row-removed, on: node-0}
