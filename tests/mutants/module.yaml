@@ -72,6 +72,14 @@
       text: return !has_heard_of_primary;
       becomes: return false;
 
+- name: former-primary-remembers
+  test: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
+  symptom: may have been replaced
+  changes:
+    - file: database/extension/leases/former_primary.c
+      text: " || access(mark, F_OK) == 0"
+      becomes: ""
+
 - name: untrusted-superuser-is-refused
   test: containers/operating/test_untrusted.py::test_no_superuser_gets_in
   symptom: DID NOT RAISE

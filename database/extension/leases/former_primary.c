@@ -4,13 +4,16 @@
 // has not asked for a standby, and would get old values for as long as the partition lasts.
 #include <postgres.h>
 
+#include <fcntl.h>
 #include <fluxpg/contract.h>
 #include <unistd.h>
 
 #include "access/transam.h"
 #include "access/xlog.h"
 #include "common/controldata_utils.h"
+#include "common/file_perm.h"
 #include "miscadmin.h"
+#include "pgstat.h"
 #include "replication/walreceiver.h"
 #include "storage/latch.h"
 #include "utils/wait_event.h"
@@ -63,15 +66,26 @@ static void check_copy(Utility* utility) {
   run_utility(utility);
 }
 
+// Names the timeline on which this server has stopped as the primary. A successor has a later one.
+// No copy of the database takes the files of that folder along.
+static char* mark_of(TimeLineID timeline) {
+  return psprintf("%s/stopped_as_primary.%u", PG_STAT_TMP_DIR, timeline);
+}
+
 void former_primary_start_server(void) {
   bool is_intact;
   ControlFileData* control = get_controlfile(DataDir, &is_intact);
   const bool has_run_as_standby =
       control->state == DB_SHUTDOWNED_IN_RECOVERY || control->state == DB_IN_ARCHIVE_RECOVERY;
+  char* mark = mark_of(Max(control->checkPointCopy.ThisTimeLineID, control->minRecoveryPointTLI));
   pfree(control);
   // A clone has the primary's control file.
   const bool is_clone = access(BACKUP_LABEL_FILE, F_OK) == 0;
-  has_stopped_as_primary = !has_run_as_standby && !is_clone;
+  has_stopped_as_primary = (!has_run_as_standby && !is_clone) || access(mark, F_OK) == 0;
+  // At its next start, the control file will say that it has run as a standby.
+  if (has_stopped_as_primary && access(STANDBY_SIGNAL_FILE, F_OK) == 0)
+    close(creat(mark, pg_file_create_mode));
+  pfree(mark);
 }
 
 void former_primary_begin_session(const Port* port) {

@@ -6,6 +6,7 @@ import time
 import pytest
 
 from applications import APP, APP_VARIABLES
+from cluster import PGDATA
 from test_commits import replication_into, send
 from waiting import NOT_YET, run, wait_until
 from wire import Refused, Wire
@@ -92,6 +93,13 @@ class Readers:
                         break
 
 
+def read_as_node(node):
+    """From an address that has shown a node's certificate, as an application on that node's host does."""
+    node.exec("python3", "-c", ASK_HAPROXY, f"set table nodes key {node.address}")
+    client = f"PGPASSWORD=$POSTGRES_PASSWORD psql -h {node.address} -U app appdb -c 'TABLE counter'"
+    return node.exec("sh", "-c", client, check=False).stderr
+
+
 def test_primary_that_is_cut_off_gives_no_old_value(cluster):
     old, others = cluster.primary(), cluster.standbys()
     with contextlib.ExitStack() as partition, Readers(old) as readers:
@@ -102,6 +110,8 @@ def test_primary_that_is_cut_off_gives_no_old_value(cluster):
             old.sql("SELECT 1", port=5433, timeout=5, **APP)
         with pytest.raises(Refused, match="57P03.*may have been replaced"), log_in(old, 5432) as session:
             session.sql("TABLE counter")
+        old.exec("sh", "-c", f"runuser -u postgres -- /usr/lib/postgresql/$PG_MAJOR/bin/pg_ctl restart -D {PGDATA} -l /dev/null")
+        assert "may have been replaced" in read_as_node(old)
     assert readers.old == set()
     wait_until("it answers as a standby", lambda: old.sql("TABLE counter", **APP) == readers.acknowledged)
 
