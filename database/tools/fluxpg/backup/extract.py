@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import child, majors, owners
+from ..common import child, majors, owners, partitions
 from ..common.loading import EMPTIES_PATH, own_encoding
 from ..common.refusals import Defect, Uncomputed
 from ..common.session import identifier
@@ -18,7 +18,7 @@ from ..common.text import counted, printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, patience, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
-from .into import copy_back, loading, partitions, search_path
+from .into import copy_back, loading, search_path
 from .pgbackrest import Stanza
 from .plan import LATEST
 from .postgres import Server

@@ -46,6 +46,9 @@ def require_equal_rights(source: Session, target: Session, notes: list[str]) -> 
 def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> rows.ComparedRows:
     compared = rows.ComparedRows()
     differing = compared.compare(pair, found := tables.described(pair.origin))
+    if compared.moved and follows:  # a subscription writes each row into the partition of the same name
+        raise Failed(f"the rows of {some(sorted(compared.moved))} belong into other partitions here, so they cannot be replicated. "
+                     "Import without IMPORT_FOLLOW")
     rewritten = set(pair.origin.column(REWRITTEN))
     unknown = [table for table in found if table.oid in rewritten and not compared.rows[table.name]]
     if unknown and not follows:

@@ -1,4 +1,5 @@
 """Compares the rows of tables with the source's, and copies them: all, or those with certain keys."""
+import collections
 import json
 import os
 from collections.abc import Collection, Sequence
@@ -32,7 +33,7 @@ class Checksum(NamedTuple):
 
 def question(table: Table, hashes_alike: bool) -> Question:
     def total(columns: list[str]) -> str:
-        row = f'ROW({listed(columns)})::text COLLATE pg_catalog."C"'
+        row = f'ROW({listed(sorted(columns))})::text COLLATE pg_catalog."C"'  # partitions may order their columns in other ways
         number = (f"pg_catalog.hashtextextended({row}, 0)" if hashes_alike else
                   f"('x' || pg_catalog.md5(pg_catalog.convert_to({row}, 'UTF8')))::bit(64)::bigint")
         return f"coalesce(pg_catalog.sum({number}), 0)" if columns else "0"
@@ -49,6 +50,17 @@ def checksums(pair: Pair, tables: Sequence[Table]) -> list[tuple[Table, Checksum
     """The source's, and ours: the number of rows, and the sum of a 64-bit hash of each row's text."""
     theirs, ours = pair.both([question(table, pair.hashes_alike) for table in tables])
     return [(table, checksum_of(theirs[table.name]), checksum_of(ours[table.name])) for table in tables]
+
+
+def _only_moved(found: list[tuple[Table, Checksum, Checksum]]) -> set[str]:
+    """The partitions that differ, although their table as a whole has the source's rows."""
+    gaps: collections.Counter[tuple[int | None, str]] = collections.Counter()
+    for table, theirs, ours in found:
+        for field, there, here in zip(Checksum._fields, theirs, ours):
+            gaps[table.reshuffled_root, field] += int(there) - int(here)
+    unequal_roots = {root for (root, _), gap in gaps.items() if gap}
+    return {table.name for table, theirs, ours in found
+            if theirs != ours and table.reshuffled_root and table.reshuffled_root not in unequal_roots}
 
 
 def pipe(pair: Pair, table: Table, condition: str = "true") -> None:
@@ -122,12 +134,16 @@ class ComparedRows:
         self.of_source: dict[str, Checksum] = {}
         self.copied: set[str] = set()
         self.unlike: set[str] = set()
+        self.moved: set[str] = set()
 
     def compare(self, pair: Pair, tables: Sequence[Table]) -> list[Table]:
         """Returns those that must be copied again."""
         found = checksums(pair, tables)
         self.rows |= {table.name: int(theirs.rows) for table, theirs, _ in found}
         self.of_source |= {table.name: theirs for table, theirs, _ in found}
+        moved = _only_moved(found)
+        self.moved |= moved
+        found = [each for each in found if each[0].name not in moved]
         self.unlike = self.unlike - {table.name for table in tables} | {table.name for table, theirs, ours in found if theirs != ours}
         return [table for table, theirs, ours in found if theirs[:2] != ours[:2]]
 

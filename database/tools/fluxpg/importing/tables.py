@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
+from ..common import partitions
 from ..common.session import Session, identifier, literal
 from . import catalog
 
@@ -14,7 +15,8 @@ DESCRIBED = f"""
 SELECT {catalog.NAME}, c.oid, 1 + (SELECT count(*) FROM pg_index WHERE indrelid = c.oid), {COLUMNS.format("attgenerated = ''")},
   {COLUMNS.format("attgenerated <> ''")}, {PUBLISHED.format('%(slot)s')} IS NOT NULL,
   concat_ws(' ', c.oid, relfilenode, {PUBLISHED.format('%(slot)s')},
-            (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = c.oid))
+            (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = c.oid)),
+  (SELECT pg_partition_root(c.oid)::oid FROM pg_partition_ancestors(c.oid) WHERE relid::oid IN ({partitions.TABLES}) LIMIT 1)
 FROM {catalog.RELATIONS} AND relkind = %(kind)s AND relispopulated ORDER BY 1"""
 WIDE_PATH = ("SELECT concat('pg_catalog', string_agg(',' || quote_ident(nspname), '' ORDER BY nspname)) "
              f"FROM pg_namespace WHERE {catalog.USERS}")
@@ -29,6 +31,7 @@ class Table(NamedTuple):
     generated: list[str]
     is_published: bool
     version: str  # changes with whatever alters rows without sending them: a rewrite, a new column, a gap in the publication
+    reshuffled_root: int | None  # set for a partition whose rows may land in its siblings here
 
 
 def described(origin: Session, slot: str = "", kind: str = "r") -> list[Table]:

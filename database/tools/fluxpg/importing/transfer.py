@@ -3,7 +3,7 @@ import shutil
 import time
 from collections.abc import Callable
 
-from ..common import habits, owners
+from ..common import habits, owners, partitions
 from ..common.errors import Failed
 from ..common.host import spare_room
 from ..common.loading import Loader, Side
@@ -31,7 +31,7 @@ class Transfer:
         self.server, self.origin, self.target, self.tell = server, origin, target, tell
         self.options = [f"--snapshot={origin.value('SELECT pg_export_snapshot()')}", f"--dbname={address.url}"]
         user, database = target.rows("SELECT current_user, current_database()")[0]
-        there = Side([*schema.DUMP, *self.options], {"PGPASSWORD": address.password})
+        there = Side([*schema.DUMP, *partitions.dump_options(origin, []), *self.options], {"PGPASSWORD": address.password})
         here = Side([*schema.LEFT_OUT, f"--dbname=port={PORT}"], {"PGHOST": str(server.folder), "PGUSER": user, "PGDATABASE": database})
         here = here.with_settings(owners.OPTION, habits.as_options(origin, target))
         self.loader = Loader(server.programs, server.folder / "schema", there, here, self._watch, lambda log: Failed(restore_error(log)),

@@ -13,12 +13,11 @@ from typing import BinaryIO, cast
 import psycopg2
 
 from ... import contract
-from ...common import child, cluster, loading, majors
+from ...common import child, cluster, loading, majors, partitions
 from ...common.session import Session
 from ...common.text import amount, counted, printable, span, utc
 from .. import postgres
 from ..errors import Failed
-from ..into import partitions
 from ..settings import Settings
 from . import contents, copies, conflicts, shelf
 

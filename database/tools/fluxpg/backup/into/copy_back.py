@@ -12,14 +12,14 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg2
 from psycopg2.errorcodes import FOREIGN_KEY_VIOLATION
 
-from ...common import habits, owners
+from ...common import habits, owners, partitions
 from ...common.session import Session
 from ...common.text import counted, printable, some
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import NO_TIMEOUTS, Settings
-from . import large_objects, matching, partitions, triggers
+from . import large_objects, matching, triggers
 from .matching import Shape
 
 # Values must be printed exactly. All other settings are those of the database, because its triggers and constraints rely on them.

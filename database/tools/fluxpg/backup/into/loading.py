@@ -10,7 +10,7 @@ from typing import TypeVar
 
 import psycopg2
 
-from ...common import habits, majors, owners
+from ...common import habits, majors, owners, partitions
 from ...common import temporary as folders
 from ...common.loading import FAMILY, Loader, Side, analyze, compute_again, own_encoding
 from ...common.refusals import Refusal, Uncomputed
@@ -21,7 +21,7 @@ from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import DATA, Settings
-from . import partitions, pruning
+from . import pruning
 from .room import Room
 
 Result = TypeVar("Result")

@@ -2,8 +2,8 @@
 
 The values of an enum get new numbers there, and so do those of types such as regclass. A hash of those numbers chooses another partition.
 """
-from ...common.loading import FAMILY
-from ...common.session import Session
+from .loading import FAMILY
+from .session import Session
 
 # Without it, pg_dump writes each row for the partition that it was in, unless the key is a plain enum.
 VIA_ROOT = "--load-via-partition-root"
