@@ -124,6 +124,8 @@ def _has_outlived_source() -> bool:
     """True for a second app that has replaced the first one, and still has RESTORE_FROM. A drill ends before its source does."""
     if not _reads_another_store() or not (found := writer.read_claim(CONF)):
         return False
+    if not store.databases(SOURCE):
+        return False  # RESTORE_FROM may be misspelt
     source = writer.read_claim(SOURCE)
     if source and found.at <= source.at + claim.GONE_AFTER_LIFE:
         return False

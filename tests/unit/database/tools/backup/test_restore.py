@@ -33,7 +33,9 @@ def test_second_app_that_has_outlived_the_first_keeps_its_own_state(monkeypatch,
     monkeypatch.setattr(restore.store, "path", lambda conf: conf)
     monkeypatch.setattr(restore.store, "backups_in", lambda _: ["a backup"] * has_backups)
     monkeypatch.setattr(restore.store, "stanzas", lambda _: ["main"])
-    assert restore._choose(OWN._replace(restore="latest", target=""))[:2] == (wanted, LATEST)
+    for databases, read in (({"main": 7001}, wanted), ({}, SOURCE)):  # an empty path says nothing about the first app
+        monkeypatch.setattr(restore.store, "databases", lambda _, found=databases: found)
+        assert restore._choose(OWN._replace(restore="latest", target=""))[:2] == (read, LATEST)
 
 
 @pytest.mark.parametrize("wish, seen, age, is_held_back", [("", True, 0, False), ("latest", True, 100, True), ("latest", False, 0, True),
