@@ -77,8 +77,8 @@
   symptom: may have been replaced
   changes:
     - file: database/extension/leases/former_primary.c
-      text: " || access(mark, F_OK) == 0"
-      becomes: ""
+      text: access(mark, F_OK) == 0
+      becomes: false
 
 - name: untrusted-superuser-is-refused
   test: containers/operating/test_untrusted.py::test_no_superuser_gets_in
