@@ -1,4 +1,5 @@
 """A restore gives the database as it was, from a backup that works."""
+import re
 import shutil
 
 import psycopg2
@@ -73,7 +74,11 @@ def test_role_of_the_host_reaches_pgbackrest(make_cluster):
     cluster = make_cluster(1, env={
         "BACKUP_TYPE": "s3", "BACKUP_S3_KEY_TYPE": "web-id", "BACKUP_S3_BUCKET": "b", "BACKUP_S3_REGION": "any",
         "BACKUP_S3_ENDPOINT": "127.0.0.1", "AWS_ROLE_ARN": "role", "AWS_WEB_IDENTITY_TOKEN_FILE": "/no-token"})
-    wait_for_status(cluster.primary(), "/no-token")
+    node, = cluster.nodes
+    assert re.search(r"cannot be used: [^[]*/no-token", wait_for_status(node, "[no-database]"))
+    node.exec("fluxpgctl", "found", "--new-database")
+    cluster.primary()
+    wait_until("the backups name the token", lambda: "/no-token" in (said := status_text(node)) and "[no-database]" not in said)
 
 
 # pgBackRest asks PostgreSQL for the time.

@@ -22,7 +22,7 @@ TRIGGER = ("CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN {}; 
 @pytest.fixture
 def node(share_cluster):
     """The database `live` has lost 60 orders and the row of `first`, and `earlier` has them."""
-    node, = share_cluster(1, env={"BACKUP_TYPE": "posix", "BACKUP_PATH": "/tmp/store"}).nodes
+    node, = share_cluster(1, env={"BACKUP_TYPE": "posix", "BACKUP_PATH": "/store"}, args=["--tmpfs=/store"]).nodes
     for name in ("earlier", "live"):
         node.sql(f"DROP DATABASE IF EXISTS {name}")
         node.sql(f"CREATE DATABASE {name}")

@@ -29,9 +29,11 @@ def test_they_go_on_until_the_repository_has_a_backup(make_cluster):
         for command in (["now"], ["list"], ["extract", "--at", "latest"]):
             assert "with --dumps" in node.ctl("backup", *command).stderr, command
 
-    cluster = make_cluster(1, env={**APP_VARIABLES, "BACKUP_ULR": "s3://key:secret@127.0.0.1/bucket"})
+    cluster = make_cluster(1, env=APP_VARIABLES)
     node, = cluster.nodes
     wait_until("the application has a table", lambda: node.sql("CREATE TABLE t (); SELECT true", **APP))
+    node.stop()
+    node.replace(env={"BACKUP_ULR": "s3://key:secret@127.0.0.1/bucket"})
     require_dumps()
 
     store = folder_store(cluster)

@@ -126,7 +126,9 @@ def test_copy_leaves_a_subscription_alone(make_cluster, names):
 
 
 # `backup check --restore` on a primary would first archive what is pending.
-TRIAL = "from fluxpg.backup import restore_test, settings; restore_test.try_restore(settings.load()); print('pages are right')"
+TRIAL = """from fluxpg.backup import restore_test, settings
+restore_test.try_restore(settings.load(), lambda: None, print)
+print('pages are right')"""
 
 
 def test_subscription_goes_on_after_a_loss(make_cluster):
