@@ -90,6 +90,8 @@ def test_no_client_makes_evidence(make_cluster):
             for node in (waits, recovers):
                 send_without_password(node, phrases[rounds % 4::4])
             rounds += 1
+            if time.monotonic() > end:  # on a busy machine, it would otherwise stand still for two minutes, and rightly be restarted
+                primary.sql("SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal()")
             assert conditions(primary, "data-damaged") == []
         assert "FATAL:  new timeline 9 forked off" in waits.log("postgres")
         assert "new timeline 9 forked off" in recovers.log("postgres")
