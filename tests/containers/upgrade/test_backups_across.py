@@ -62,8 +62,9 @@ def test_backups_go_on_and_the_old_ones_expire(make_cluster, both_majors):
     backup(node, "now", "full")
     assert listed_majors(node) == ["18"]
     assert backups(node) == [] and not list(store.glob("archive/main/17-1/*"))
-    lose_all_nodes(cluster, cluster.nodes[:1], EXPECTED_NODES=1, BACKUP_TYPE=None, BACKUP_CIPHER_PASS=None)
-    cluster.primary().replace(env={**KEY, "BACKUP_TYPE": "posix"})
+    repository = {name: value for name, value in node.env.items() if name.startswith("BACKUP_")}
+    lose_all_nodes(cluster, cluster.nodes[:1], EXPECTED_NODES=1, **dict.fromkeys(repository))
+    cluster.primary().replace(env=repository)
     wait_for_status(cluster.primary(), "holds the backups of another database")
     lose_all_nodes(cluster, cluster.nodes[:1], RESTORE="latest", POSTGRES_VERSION=None)
     node = cluster.primary()
