@@ -7,6 +7,7 @@
 #include "bouncer.h"
 
 #include "direct_tls.h"
+#include "each.h"
 
 // As HAProxy's own connections have it.
 #define CONNECTS_WITHIN_MS 1400
@@ -192,7 +193,58 @@ static void begin_try(evutil_socket_t unused, short events, void* argument) {
     disconnect_server(server, false, "HAProxy does not answer");
 }
 
+// ---- A dead connection ----
+
+static bool has_connection(const PgSocket* server, const char* connection) {
+  PgAddr own;
+  PgAddr peer;
+  socklen_t size = sizeof(own.sin);
+  if (server->session.direct == NULL || getsockname(server->sbuf.sock, &own.sa, &size) != 0 ||
+      getpeername(server->sbuf.sock, &peer.sa, &size) != 0)
+    return false;
+  char address[PGADDR_BUF];
+  char name[2 * PGADDR_BUF];
+  snprintf(name, sizeof(name), "%d-%s", pga_port(&own), pga_str(&peer, address, sizeof(address)));
+  return strcmp(name, connection) == 0;
+}
+
+// Returns NULL if the session has ended meanwhile.
+static PgSocket* find_session(const char* connection) {
+  FOR_EACH (PgPool, pool, &pool_list) {
+    struct StatList* lists[] = {&pool->active_server_list,
+                                &pool->active_cancel_server_list,
+                                &pool->being_canceled_server_list,
+                                &pool->idle_server_list,
+                                &pool->used_server_list,
+                                &pool->tested_server_list,
+                                &pool->new_server_list};
+    for (size_t i = 0; i < ARRAY_NELEM(lists); i++) {
+      FOR_EACH (PgSocket, server, lists[i]) {
+        if (has_connection(server, connection))
+          return server;
+      }
+    }
+  }
+  return NULL;
+}
+
+static void abandon(PgSocket* server) {
+  // After a mere close(), the kernel could still deliver a statement whose client has had an error.
+  const struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
+  (void)connect(server->sbuf.sock, &nowhere, sizeof(nowhere));
+  fail(server, "server conn crashed?");
+}
+
 // ---- What PgBouncer calls ----
+
+bool admin_cmd_abandon(PgSocket* admin, const char* connection) {
+  if (!admin->admin_user)
+    return admin_error(admin, "admin access needed");
+  PgSocket* server = find_session(connection);
+  if (server != NULL)
+    abandon(server);
+  return admin_ready(admin, "ABANDON");
+}
 
 static struct Direct* direct_of(SBuf* buffer) {
   return container_of(buffer, PgSocket, sbuf)->session.direct;

@@ -145,6 +145,8 @@ void session_cancel_wait(PgSocket* client);
 
 // Returns false if PgBouncer shall connect, as it always does.
 bool session_connects_directly(PgSocket* server);
+// Ends the session whose connection is OWN_PORT-ADDRESS:PORT, because fluxpgd has found it dead.
+bool admin_cmd_abandon(PgSocket* admin, const char* connection);
 
 // ---- errors.c ----
 
