@@ -300,8 +300,8 @@ extensions:
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:
   code: [tests/mutants/Dockerfile, tests/mutants/module.yaml, tests/mutants/pool.yaml]
-  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/healing, tests/containers/ports,
-         tests/mutants/mutate.py, tests/postgres, "!*.md"]
+  uses: [database/extension, database/messages.h, database/pool, database/proxy, database/router, tests/containers/healing,
+         tests/containers/ports, tests/mutants/mutate.py, tests/postgres, "!*.md"]
   tests: [checked]
 
 assertions:
@@ -321,13 +321,13 @@ ports:
   code:
     - database/proxy
     - supervisor/daemon/config/render/haproxy.*
-    - supervisor/daemon/proxy/client_watch.*
+    - supervisor/daemon/proxy/connection_watch.*
+    - supervisor/daemon/proxy/dead_connections.*
     - supervisor/daemon/proxy/haproxy_*
     - supervisor/daemon/proxy/rout*
     - "!supervisor/daemon/proxy/router_process.*"
     - supervisor/daemon/proxy/tcp_connections.*
     - supervisor/daemon/proxy/trust.*
-    - supervisor/daemon/proxy/vanished_clients.*
   uses: [tests/golden/render/haproxy.cfg, tests/integration/native.py, tests/integration/test_haproxy.py]
   tests:
     - native/Haproxy.*
@@ -557,7 +557,8 @@ gossip-traffic:
 
 mutants:
   code: [tests/mutants, "!tests/mutants/Dockerfile", "!tests/mutants/module.yaml", "!tests/mutants/pool.yaml", "!*.md"]
-  uses: [database/messages.h, database/router, supervisor/daemon/health, tests/support, tests/unit, "!*.md"]
+  uses: [database/messages.h, database/router, supervisor/daemon/health, supervisor/daemon/proxy/dead_connections.*, tests/support,
+         tests/unit, "!*.md"]
   tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHashWithoutMutants]
 
 models:

@@ -279,8 +279,8 @@ core.register_cli({ "origins" }, "origins : show the number of each address from
   for number, address in ipairs(origins) do applet:send(("%d %s\n"):format(number, address)) end
 end)
 
-core.register_cli({ "abandon" }, "abandon ADDRESS:PORT,... : reset the connections of vanished peers", function(_, _, peers)
-  assert(package.loadlib("/usr/local/lib/abandon.so", "abandon"))("," .. peers .. ",")
+core.register_cli({ "abandon" }, "abandon OWN_PORT-ADDRESS:PORT,... : reset these dead connections", function(_, _, connections)
+  assert(package.loadlib("/usr/local/lib/abandon.so", "abandon"))("," .. connections .. ",")
 end)
 
 core.register_init(function()

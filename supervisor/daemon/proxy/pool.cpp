@@ -17,7 +17,7 @@ void Pool::look(const supervisor::NodeStatus& status, const std::vector<RouteNod
     is_beside_primary_ = primary == around_.self.name;
   if (haproxy_ran && router.is_decided())
     process.look({budget_, router.is_used() && !is_beside_primary_});
-  clients_.look(status);
+  connections_.look(status);
 }
 
 void Pool::describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus& status) const {

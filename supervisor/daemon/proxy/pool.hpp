@@ -1,7 +1,7 @@
 // Runs this node's pool, and says what is wrong with it.
 #pragma once
 
-#include "supervisor/daemon/proxy/client_watch.hpp"
+#include "supervisor/daemon/proxy/connection_watch.hpp"
 #include "supervisor/daemon/proxy/pool_process.hpp"
 #include "supervisor/daemon/proxy/pool_server.hpp"
 #include "supervisor/daemon/proxy/router_process.hpp"
@@ -22,7 +22,7 @@ class Pool {
 
  private:
   const Surroundings& around_;
-  ClientWatch clients_{around_.context, process};
+  ConnectionWatch connections_{around_.context, process};
   std::uint64_t budget_ = 10;       // until max_connections is known
   bool is_beside_primary_ = false;  // where the router would only cost time
 };

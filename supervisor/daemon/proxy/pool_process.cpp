@@ -128,7 +128,7 @@ bool PoolProcess::drain(std::uint64_t hold, std::uint64_t open) {
 }
 
 void PoolProcess::end_clients(const std::set<std::string>& peers) {
-  if (absent_)
+  if (peers.empty())
     return;
   console_.run({"SHOW CLIENTS"}, [this, peers](const SqlResult& clients) {
     constexpr std::size_t kAddress = 5, kPort = 6, kId = 20;
@@ -137,6 +137,10 @@ void PoolProcess::end_clients(const std::set<std::string>& peers) {
         console_.run({"KILL_CLIENT " + row[kId]}, ignore_answer);
     }
   });
+}
+
+void PoolProcess::end_session(const std::string& connection) {
+  console_.run({"ABANDON \"" + connection + "\""}, ignore_answer);
 }
 
 }  // namespace fluxpg::daemon

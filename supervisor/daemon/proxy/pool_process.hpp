@@ -21,6 +21,8 @@ class PoolProcess {
   bool drain(std::uint64_t hold, std::uint64_t open);
   // Ends the clients that come from these ADDRESS:PORT.
   void end_clients(const std::set<std::string>& peers);
+  // Ends the session of the primary that has this TcpConnection::name(). Its client gets an error.
+  void end_session(const std::string& connection);
   // The number of pinned clients, if no further one is admitted; otherwise 0.
   std::uint64_t pinned_at_limit() const { return pinned_at_limit_; }
   const std::string& trouble() const { return trouble_.sentence(); }

@@ -35,18 +35,13 @@ TcpConnection connection_from(std::string_view message) {
   std::array<char, INET_ADDRSTRLEN> address{};
   ::inet_ntop(AF_INET, &socket.id.idiag_dst[0], address.data(), address.size());
   TcpConnection connection{ntohs(socket.id.idiag_sport),
-                           {address.data(), ntohs(socket.id.idiag_dport)}};
+                           {address.data(), ntohs(socket.id.idiag_dport)},
+                           socket.idiag_uid};
   for (std::string_view rest = netlink_rest(message, sizeof(socket));
        rest.size() > sizeof(nlattr);) {
     const auto attribute = netlink_part<nlattr>(rest);
-    if (attribute.nla_type == INET_DIAG_INFO) {
-      const auto info = netlink_part<tcp_info>(rest.substr(sizeof(nlattr)));
-      connection.heard_ago =
-          milliseconds(std::min(info.tcpi_last_ack_recv, info.tcpi_last_data_recv));
-      connection.sent_ago = milliseconds(info.tcpi_last_data_sent);
-      connection.unacknowledged = info.tcpi_unacked != 0;
-      connection.unanswered_probes = info.tcpi_probes;
-    }
+    if (attribute.nla_type == INET_DIAG_INFO)
+      connection.silence = silence_from(netlink_part<tcp_info>(rest.substr(sizeof(nlattr))));
     rest = netlink_rest(rest, std::max<std::size_t>(attribute.nla_len, sizeof(nlattr)));
   }
   return connection;

@@ -1,23 +1,26 @@
 // Asks the kernel how the TCP connections of this container fare.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "base/endpoint.hpp"
 #include "base/expected.hpp"
-#include "base/time.hpp"
+#include "base/tcp_silence.hpp"
 
 namespace fluxpg::daemon {
 
 struct TcpConnection {
   std::uint16_t own_port = 0;
   Endpoint peer;
-  Duration heard_ago{};  // any packet of the peer
-  Duration sent_ago{};   // data, also repeated
-  bool unacknowledged = false;
-  unsigned unanswered_probes = 0;  // keep-alives, or questions whether the peer has room again
+  uid_t owner = 0;  // the user who has opened or accepted it
+  TcpSilence silence = {};
+
+  // For HAProxy and PgBouncer. All connections to one server differ only in their own port.
+  std::string name() const { return std::to_string(own_port) + "-" + to_text(peer); }
 };
 
 // The established ones of IPv4. The error is the system's text.
