@@ -172,6 +172,8 @@ void relay(Stream& client, Upstream& upstream, const PrimaryFinder& finder) {
       ::shutdown(upstream.stream.descriptor(), SHUT_WR);
     if (has_received || has_sent)
       continue;
+    if (upstream.stream.abandon_if_dead())
+      return;
     std::array waits = {down.awaited(), up.awaited()};
     ::poll(waits.data(), up.has_ended ? 1 : 2, kLookAtPrimaryEveryMs);
   }

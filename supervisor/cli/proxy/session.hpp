@@ -5,7 +5,8 @@
 
 namespace fluxpg::proxy {
 
-// Returns when either side ends the connection, or another node has become the primary.
+// Returns when either side ends the connection, the primary stops answering on it, or another node
+// has become the primary.
 void serve_client(Stream client, const PrimaryFinder& finder);
 
 // PostgreSQL offers to bind the password to its TLS connection, which ends here. A client without

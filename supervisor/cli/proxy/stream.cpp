@@ -10,8 +10,10 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <tuple>
 
 #include "base/check.hpp"
+#include "base/tcp_silence.hpp"
 #include "supervisor/cli/gossip_client.hpp"
 
 namespace fluxpg::proxy {
@@ -54,9 +56,9 @@ Expected<Authority, std::string> load_authority(const std::string& file) {
 Stream::Stream(Descriptor socket) : socket_(std::move(socket)) {
   set_option(descriptor(), IPPROTO_TCP, TCP_NODELAY, 1);
   set_option(descriptor(), SOL_SOCKET, SO_KEEPALIVE, 1);
-  set_option(descriptor(), IPPROTO_TCP, TCP_KEEPIDLE, 10);
-  set_option(descriptor(), IPPROTO_TCP, TCP_KEEPINTVL, 3);
-  set_option(descriptor(), IPPROTO_TCP, TCP_KEEPCNT, 3);
+  set_option(descriptor(), IPPROTO_TCP, TCP_KEEPIDLE, 6);
+  set_option(descriptor(), IPPROTO_TCP, TCP_KEEPINTVL, 2);
+  set_option(descriptor(), IPPROTO_TCP, TCP_KEEPCNT, 5);
 }
 
 Expected<Stream, ConnectError> Stream::connect(const Endpoint& to, const Authority& authority,
@@ -147,6 +149,18 @@ bool Stream::write(std::string_view bytes, TimePoint deadline) {
       return false;
     bytes.remove_prefix(*sent);
   }
+  return true;
+}
+
+bool Stream::abandon_if_dead() {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  ::getsockopt(descriptor(), IPPROTO_TCP, TCP_INFO, &info, &size);
+  if (!has_stopped_answering(silence_from(info)))
+    return false;
+  // After a mere close(), the kernel could still deliver a statement whose client has had an error.
+  const sockaddr nowhere{AF_UNSPEC, {}};
+  std::ignore = ::connect(descriptor(), &nowhere, sizeof nowhere);
   return true;
 }
 

@@ -49,6 +49,9 @@ class Stream {
   std::optional<std::string> read(std::size_t size, TimePoint deadline);
   bool write(std::string_view bytes, TimePoint deadline);
 
+  // Resets the connection if its peer has stopped answering, and returns whether it has.
+  bool abandon_if_dead();
+
   int descriptor() const { return socket_.get(); }
 
  private:
