@@ -207,6 +207,7 @@ pool:
     - "!containers/ports/test_whole_commits.py"
     - "!containers/ports/test_real_applications.py::test_running_redmine_*"
     - containers/test_applications.py
+    - containers/healing/test_dead_connections.py
     - containers/manual/test_tasks.py::test_manual_connects_*
     - containers/operating/test_untrusted.py
     - update/test_pool_beside_release.py
@@ -334,6 +335,7 @@ ports:
     - containers/test_applications.py
     - containers/test_connecting.py
     - containers/test_security.py
+    - containers/healing/test_dead_connections.py
     - containers/healing/test_evidence.py::test_port_*
     - containers/healing/test_replaced_primary.py
     - containers/operating/test_untrusted.py
@@ -487,7 +489,7 @@ operating:
     - supervisor/daemon/config/advice.*
     - supervisor/daemon/runtime/flux_watch.*
   uses: [supervisor/daemon/observe/logs/wait_log.*, supervisor/daemon/health/symptom.*, supervisor/cli/init, database/proxy/node.cfg]
-  tests: [containers/operating, long/test_n8n.py]
+  tests: [containers/operating, containers/healing/test_dead_connections.py, long/test_n8n.py]
 
 page:
   code: [supervisor/cli/ui]

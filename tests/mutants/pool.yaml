@@ -1,4 +1,4 @@
-# Our files in PgBouncer. Each name says the rule that its mutant lacks.
+# Our files in PgBouncer and HAProxy. Each name says the rule that its mutant lacks.
 
 - name: caches-need-handover
   test: containers/ports/test_caches.py::test_clients_with_the_same_state_have_their_own_functions
@@ -155,3 +155,35 @@
     - file: database/pool/src/passwords.c
       text: rule != NULL && rule->rule_method != AUTH_TYPE_REJECT
       becomes: true
+
+- name: pool-ends-dead-session
+  test: containers/healing/test_dead_connections.py::test_dropped_connection_ends[direct]
+  symptom: TimeoutError
+  changes:
+    - file: database/pool/src/direct.c
+      text: abandon(server);
+      becomes: ''
+
+- name: pool-resets-dead-session
+  test: containers/healing/test_dead_connections.py::test_dropped_connection_ends[direct]
+  symptom: 'the pool has reset all: not within'
+  changes:
+    - file: database/pool/src/direct.c
+      text: (void)connect(server->sbuf.sock, &nowhere, sizeof(nowhere));
+      becomes: ''
+
+- name: pool-spares-live-session
+  test: containers/healing/test_dead_connections.py::test_dropped_connection_ends[direct]
+  symptom: SELECT 'spared'
+  changes:
+    - file: database/pool/src/direct.c
+      text: strcmp(name, connection) == 0
+      becomes: strcmp(strchr(name, '-'), strchr(connection, '-')) == 0
+
+- name: haproxy-spares-live-session
+  test: containers/healing/test_dead_connections.py::test_dropped_connection_ends[direct]
+  symptom: SELECT 'spared'
+  changes:
+    - file: database/proxy/abandon.c
+      text: strstr(connections, name) != NULL
+      becomes: strstr(connections, strchr(name, '-')) != NULL
