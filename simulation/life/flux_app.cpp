@@ -12,10 +12,13 @@ constexpr Duration kOwnCheckAfter = seconds(60);      // an installation
 constexpr Duration kSurplusCheckEvery = minutes(22);  // all hosts check at the same block height
 constexpr Duration kInstallsWithin = seconds(30);     // hosts that race for the same missing row
 constexpr Duration kStopTakes = seconds(2);
+constexpr Duration kDataCentreWaits = minutes(27);  // before it installs an Enterprise app
 
 }  // namespace
 
 FluxApp::FluxApp(Simulation& sim) : sim_(sim), random_(sim.options().seed * 7919) {
+  kind_ = {!one_of(4), one_of(4), one_of(2)};
+  sim.flux().pin_specification(random_.below(sim.flux().backends()));
   for (std::size_t host = 0; host < sim.hosts(); ++host)
     unused_.push_back(host);
 }
@@ -34,7 +37,12 @@ void FluxApp::act() {
   }
   if (missing() > 0 && !is_spawning_) {
     is_spawning_ = true;
-    after(between(minutes(2), minutes(10)), [this] { spawn(); });
+    Duration wait = between(minutes(2), minutes(10));
+    if (kind_.is_enterprise && one_of(2))
+      wait += kDataCentreWaits;
+    if (one_of(10))  // Flux finds no host
+      wait += between(minutes(60), minutes(12 * 60));
+    after(wait, [this] { spawn(); });
   }
   if (rows_.size() > sim_.options().instances && !surplus_check_is_planned_) {
     surplus_check_is_planned_ = true;
@@ -42,16 +50,24 @@ void FluxApp::act() {
   }
 }
 
-Duration FluxApp::skip() {
-  CHECK(!agenda_.empty());
-  const Duration gap = std::max(agenda_.begin()->first - now(), Duration{});
-  skipped_ += gap;
-  return gap;
+Duration FluxApp::time_until_step() const {
+  return agenda_.empty() ? Duration::max() : std::max(agenda_.begin()->first - now(), Duration{});
 }
 
 std::size_t FluxApp::missing() const {
   const std::size_t wanted = sim_.options().instances;
   return wanted - std::min(wanted, rows_.size());
+}
+
+bool FluxApp::has_silent_row() const {
+  const Simulation& seen = sim_;
+  std::vector<std::size_t> listed;
+  for (const auto& [number, instance] : instances_) {
+    if (seen.host(instance.host).daemon && lists(seen.host(instance.host).address))
+      listed.push_back(instance.host);
+  }
+  const auto is_cut_off = [&](std::size_t host) { return !seen.network().passes(listed[0], host); };
+  return listed.size() < rows_.size() || std::ranges::any_of(listed, is_cut_off);
 }
 
 bool FluxApp::wants(const std::string& address) const {
@@ -63,8 +79,10 @@ bool FluxApp::wants(const std::string& address) const {
   return std::ranges::count_if(rows_, is_older) < sim_.options().instances;
 }
 
-void FluxApp::list(const std::string& address) {
-  if (!rows_.try_emplace(address, sim_.clocks(0).wall).second)
+void FluxApp::list(const Instance& instance) {
+  const std::string address = sim_.host(instance.host).address;
+  const WallPoint since = kind_.rows_keep_their_age ? instance.installed_at : sim_.true_time();
+  if (!rows_.try_emplace(address, since).second)
     return;
   sim_.trace(sim_.hosts(), "FLUX lists " + address);
   sim_.flux().set_running_since(address, rows_.at(address));
@@ -126,12 +144,12 @@ void FluxApp::install() {
   if (!host)
     return;
   const Number number = sim_.hosts() + installations_++;
-  instances_[number] = {*host};
+  instances_[number] = {.host = *host, .installed_at = sim_.true_time()};
   sim_.rent(*host, number);
   sim_.trace(*host, "FLUX installs the app");
   sim_.start_unlisted(*host);
   after(between(seconds(1), seconds(5)), number,
-        [this](const Instance& instance) { list(sim_.host(instance.host).address); });
+        [this](const Instance& instance) { list(instance); });
   after(kOwnCheckAfter, number, [this, number](const Instance& instance) {
     if (instance.is_managed && !wants(sim_.host(instance.host).address))
       remove(number, seconds(1));
@@ -148,6 +166,21 @@ void FluxApp::install_twin() {
   after(kOwnCheckAfter, [this, twin = *host] {
     sim_.uninstall(twin);
     unused_.push_back(twin);
+  });
+}
+
+void FluxApp::start_test_container() {
+  const std::optional<std::size_t> host = unused_host();
+  if (!host)
+    return;
+  sim_.rent(*host, sim_.hosts() + installations_++);
+  sim_.trace(*host, "FLUX starts a test container");
+  for (const Service service : kServices)
+    sim_.network().close(*host, service);
+  sim_.start_unlisted(*host);
+  after(between(seconds(5), seconds(60)), [this, tester = *host] {
+    sim_.uninstall(tester);
+    unused_.push_back(tester);
   });
 }
 

@@ -1,6 +1,7 @@
 #include "simulation/life/life.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/names.hpp"
 #include "simulation/life/events.hpp"
@@ -12,17 +13,20 @@ namespace fluxpg::simulation {
 namespace {
 
 constexpr Duration kLookEvery = seconds(1);
-// Time is skipped once Flux has done nothing for so long. The nodes' clocks do not skip, so they
-// get less time than on Flux, never more.
+// Time is skipped once Flux has done nothing for so long. The nodes' clocks skip only while all is
+// well, so in trouble they get less time than on Flux, never more.
 constexpr Duration kQuiet = seconds(5);  // if all is well
 // If the cluster may evict a dead voter that is still listed.
 constexpr Duration kQuietBesideDead = seconds(80);
 constexpr Duration kQuietInTrouble = minutes(6);  // otherwise
 // Without writes. That is longer than each wait of a node.
-constexpr Duration kPersonIsCalledAfter = minutes(17);
-// A poll, backends that disagree, and the changes themselves. A cluster that has not moved its
-// roles by then is to blame for what follows.
-constexpr Duration kRolesMoveWithin = minutes(5);
+constexpr Duration kPersonIsCalledAfter = minutes(200);
+constexpr Duration kLongestRow = minutes(130);
+constexpr Duration kNodesAgeFrom = minutes(60);
+// The nodes take that for a suspension, and get over it before anything else happens.
+constexpr Duration kRestAfterAgeing = seconds(125);
+// For a poll, backends that disagree, and a new node to begin its clone.
+constexpr Duration kCloneBeginsWithin = minutes(5);
 
 class Biographer {
  public:
@@ -36,7 +40,7 @@ class Biographer {
       sim_.run_for(kLookEvery);
       pass(kLookEvery);
       dead_voter_for_ = may_evict_listed_voter() ? dead_voter_for_ + kLookEvery : Duration{};
-      if (is_quiet() && app_.open_steps() > 0)
+      if (is_quiet() && time_until_news() != Duration::max())
         skip();
     }
     life_.instances = seen_.options().instances;
@@ -133,7 +137,8 @@ class Biographer {
     if (!writes() || could_move_roles())
       return false;
     const auto lags = [this](std::size_t host) {
-      return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host);
+      return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host) &&
+             !database_.copies(host);
     };
     const auto should_confirm = [this](std::size_t host) {
       return will_stay(host) && database_.streams(host);
@@ -150,21 +155,35 @@ class Biographer {
            !(has_wrong_standbys && hosts_where(should_confirm) > 0);
   }
 
-  bool flux_rests() const {
-    const bool has_next_event = has_begun_ && life_.events < plan_.events;
-    return app_.open_steps() == (has_next_event ? 1U : 0U);
+  Duration time_until_news() const {
+    return std::min(app_.time_until_step(),
+                    database_.time_until_copy_ends().value_or(Duration::max()));
   }
 
+  // True if only Flux can bring the writes back, or a copy that is under way.
+  bool waits_for_news() const {
+    const auto runs_on_copy = [this](std::size_t host) {
+      return seen_.host(host).daemon && database_.has_copy(host);
+    };
+    const auto runs = [this](std::size_t host) { return seen_.host(host).daemon != nullptr; };
+    const bool could_serve =
+        hosts_where(runs_on_copy) > 0 || (has_backup() && hosts_where(runs) > 0);
+    const bool awaits_row = app_.has_silent_row() && time_until_news() < kLongestRow;
+    const bool awaits_host = app_.missing() > 0 && hosts_where(runs_on_copy) == 0;
+    return !could_serve || awaits_row || awaits_host || database_.time_until_copy_ends();
+  }
+
+  bool has_backup() const { return sim_.repository().has_backup; }
+
   bool is_quiet() const {
-    const bool all_are_down =
-        hosts_where([this](std::size_t host) { return seen_.host(host).daemon != nullptr; }) == 0;
-    // The stop has to show first, or the skipped time would count as time with writes.
-    if (all_are_down && !flux_rests())
-      return !writes();
+    const Duration idle = std::min(app_.idle_for(), sim_.now() - skipped_at_);
+    if (sim_.now() < rests_until_)
+      return false;
+    if (!writes())
+      return idle >= (waits_for_news() ? kQuietInTrouble : kPersonIsCalledAfter);
     if (settled_for_ < kQuiet)
-      return app_.idle_for() >= kQuietInTrouble && (writes() || !flux_rests());
-    return app_.idle_for() >= kQuiet &&
-           (dead_voter_for_ == Duration{} || dead_voter_for_ >= kQuietBesideDead);
+      return idle >= kQuietInTrouble;
+    return idle >= kQuiet && (dead_voter_for_ == Duration{} || dead_voter_for_ >= kQuietBesideDead);
   }
 
   void skip() {
@@ -173,9 +192,33 @@ class Biographer {
       sim_.trace(seen_.hosts(), "the roles have not moved");
       trace_status();
     }
-    const Duration gap = app_.skip();
+    Duration gap = time_until_news();
+    if (settled_for_ >= kQuiet && gap >= kNodesAgeFrom) {
+      gap -= kRestAfterAgeing;
+      sim_.age(gap);
+      rests_until_ = sim_.now() + kRestAfterAgeing;
+    }
     sim_.trace(seen_.hosts(), "SKIPS " + whole_seconds(gap));
+    app_.skip(gap);
+    sim_.replication()->advance_copies(gap);
+    skipped_at_ = sim_.now();
     pass(gap);
+  }
+
+  // True if an empty node could clone the last copy, and does not.
+  bool last_copy_is_neglected() const {
+    const auto has_copy = [this](std::size_t host) { return database_.has_copy(host); };
+    if (hosts_where(has_copy) != 1 || database_.time_until_copy_ends())
+      return false;
+    for (std::size_t source = 0; source < seen_.hosts(); ++source) {
+      const auto could_clone = [&](std::size_t host) {
+        return host != source && seen_.host(host).daemon && app_.wants(seen_.host(host).address) &&
+               seen_.network().connects(host, source, Service::kPostgres);
+      };
+      if (has_copy(source))
+        return seen_.host(source).daemon && hosts_where(could_clone) > 0;
+    }
+    return false;
   }
 
   void pass(Duration time) {
@@ -186,6 +229,12 @@ class Biographer {
       plan_event();
     if (supervisor::failures_survivable(seen_.voters(), live_voters()) < 1)
       life_.without_spare_voter += time;
+    if (hosts_where([this](std::size_t host) { return database_.has_copy(host); }) > 1)
+      neglected_for_ = {};
+    else if (last_copy_is_neglected())
+      neglected_for_ += time;
+    if (!database_.every_copy_is_lost())
+      last_clone_needed_ = database_.time_until_copy_ends().value_or(Duration::max());
     if (!writes()) {
       stopped_for_ += time;
       return;
@@ -193,20 +242,15 @@ class Biographer {
     // A stop shows only after two seconds without a commit.
     if (stopped_for_ > Duration{})
       life_.write_stops.push_back(std::exchange(stopped_for_, {}) + seconds(2));
-    overdue_for_ = could_move_roles() ? overdue_for_ + time : Duration{};
   }
 
-  // What Flux has destroyed beyond repair. A host that is only down still has its disk.
-  std::optional<LifeEnd> loss() const {
-    if (!has_begun_)
-      return std::nullopt;
-    if (hosts_where([this](std::size_t host) { return database_.missing_on(host) == 0; }) == 0)
-      return LifeEnd::kCopiesDeleted;
-    const std::size_t kept = hosts_where([this](std::size_t host) { return seen_.is_voter(host); });
-    // The run is over if Flux has replaced all nodes while they were down.
-    if (kept < etcd_model::majority(seen_.voters()) || seen_.over())
-      return LifeEnd::kVotersTaken;
-    return std::nullopt;
+  // A host that is only down still has its disk.
+  bool has_lost_all() const { return database_.every_copy_is_lost() && !has_backup(); }
+
+  // True if the clone would have ended, had it begun when it could.
+  bool could_have_saved_copy() const {
+    const Duration left = std::min(last_clone_needed_, seen_.options().copy_takes);
+    return neglected_for_ >= left + kCloneBeginsWithin;
   }
 
   bool end_as(LifeEnd end, std::string detail = "") {
@@ -220,15 +264,22 @@ class Biographer {
       const Violation& first = seen_.violations().front();
       return end_as(LifeEnd::kInvariantBroken, first.invariant + ": " + first.what);
     }
-    if (const auto lost = loss()) {
-      if (overdue_for_ < kRolesMoveWithin)
-        return end_as(*lost);
-      return end_as(LifeEnd::kRolesMovedTooLate, "it had " + whole_seconds(overdue_for_));
-    }
-    if (flux_rests() && !writes() && app_.idle_for() >= kPersonIsCalledAfter)
+    if (has_lost_all() && could_have_saved_copy())
+      return end_as(LifeEnd::kCopyNotSaved, "it had " + whole_seconds(neglected_for_));
+    // In an app's first days, empty nodes may take the place of those that were all down.
+    if (has_lost_all() || seen_.over())
+      return end_as(LifeEnd::kCopiesDeleted);
+    if (!is_quiet())
+      return false;
+    const bool flux_has_plans =
+        time_until_news() != Duration::max() &&
+        (waits_for_news() || app_.open_steps() > (awaits_event() ? 1U : 0U));
+    if (!writes() && !flux_has_plans)
       return end_as(LifeEnd::kWritesStayStopped);
-    return has_begun_ && app_.open_steps() == 0 && is_quiet();
+    return has_begun_ && time_until_news() == Duration::max();
   }
+
+  bool awaits_event() const { return has_begun_ && life_.events < plan_.events; }
 
   void trace_status() {
     for (std::size_t host = 0; host < seen_.hosts(); ++host) {
@@ -253,20 +304,22 @@ class Biographer {
   Duration settled_for_{};
   Duration dead_voter_for_{};  // on the clocks of the nodes
   Duration stopped_for_{};
-  Duration overdue_for_{};  // how long the roles could have moved
+  Duration neglected_for_{};      // since there was more than one copy
+  Duration last_clone_needed_{};  // while there still was a copy
+  TimePoint skipped_at_{};
+  TimePoint rests_until_{};
 };
 
 }  // namespace
 
 const char* to_text(LifeEnd end) {
-  return name_of(end, {"lived", "copies-deleted", "voters-taken", "roles-moved-too-late",
-                       "writes-stay-stopped", "invariant-broken"});
+  return name_of(end, {"lived", "copies-deleted", "copy-not-saved", "writes-stay-stopped",
+                       "invariant-broken"});
 }
 
 const char* cause_of(LifeEnd end) {
-  return name_of(end, {"needed no person", "Flux deleted every complete copy",
-                       "Flux took most voters before a replacement could vote",
-                       "the cluster did not move its roles before Flux took their nodes",
+  return name_of(end, {"needed no person", "Flux deleted every copy",
+                       "Flux deleted the last copy, which a new node could have cloned before",
                        "writes did not return", "an invariant was broken"});
 }
 
@@ -281,7 +334,9 @@ Life play_life(std::uint64_t seed, const LifePlan& plan,
                                         2 * (plan.instances != 0 ? plan.instances : 7) + 6);
   options.backends = 10;
   options.on_flux_hosts = true;
-  options.gossip.forget_after = minutes(16);  // its three days would pass in the skipped time
+  options.first_database.has_repository = plan.has_bucket;
+  constexpr std::array<Duration, 4> kCopyTimes{seconds(3), minutes(2), minutes(15), minutes(60)};
+  options.copy_takes = kCopyTimes.at(random.below(kCopyTimes.size()));
   options.replication = true;
   options.trace = std::move(trace);
   Simulation sim(std::move(options));

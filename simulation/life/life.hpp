@@ -15,23 +15,22 @@ struct LifePlan {
   std::size_t events = 30;
   std::uint32_t instances = 0;  // 0: the seed chooses, and the number changes
   bool backends_lie = false;
+  bool has_bucket = false;
 };
 
 // A life ends with its last event, or as soon as it needs a person.
 enum class LifeEnd : std::uint8_t {
   kLived,
-  // No rule of ours could have prevented these.
-  kCopiesDeleted,
-  kVotersTaken,
+  kCopiesDeleted,  // no rule of ours could have prevented that
   // These are faults of fluxpg.
-  kRolesMovedTooLate,
+  kCopyNotSaved,
   kWritesStayStopped,
   kInvariantBroken,
 };
 const char* to_text(LifeEnd end);
 const char* cause_of(LifeEnd end);  // as a sentence
 inline bool is_our_fault(LifeEnd end) {
-  return end >= LifeEnd::kRolesMovedTooLate;
+  return end >= LifeEnd::kCopyNotSaved;
 }
 
 // All times include those that were skipped.

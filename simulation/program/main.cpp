@@ -79,6 +79,7 @@ CLI::App* add_lives(CLI::App& app, Wanted& wanted) {
       ->add_option("--instances", wanted.life.instances,
                    "Instances; 0: from 1 to 7, and the number changes")
       ->check(CLI::Range(0, 100));
+  command->add_flag("--bucket", wanted.life.has_bucket, "The app has a backup repository");
   command->add_flag("--lies", wanted.life.backends_lie,
                     "Two of the API's ten backends hide rows, and tell wrong ages and instances");
   command->add_option("--mutant", wanted.mutant,

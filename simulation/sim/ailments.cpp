@@ -112,6 +112,7 @@ void Replication::give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kin
     if (node.rewinds)
       drop_data(host);
     node.busy = node.promotes = false;
+    node.copy_needs.reset();
     node.loops_from = sim_.now();
     ++node.life;
     return plan_loop(host, seconds(2));

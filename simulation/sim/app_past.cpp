@@ -1,8 +1,8 @@
 // What tells nodes without data about the app's past: its age in the Flux API, and its backups.
-// Only the simple model of the database in database.cpp has a repository.
+// copies.cpp has the backups of the simulated replication.
 #include <algorithm>
 
-#include "simulation/sim/simulation.hpp"
+#include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
 
@@ -27,7 +27,11 @@ supervisor::AppSeen Simulation::app_as_flux_tells(std::size_t index) {
 
 void Simulation::write_to_repository() {
   queue_.in(kRenewsEvery, [this] { write_to_repository(); });
-  if (!postgres_leader_ || repository_.is_away)
+  if (repository_.is_away)
+    return;
+  if (replication_)
+    return replication_->write_to(repository_);
+  if (!postgres_leader_)
     return;
   const Host& primary = hosts_[*postgres_leader_];
   if (!primary.patroni || primary.stopped || primary.system_id.empty())
@@ -45,13 +49,14 @@ void Simulation::perform(std::size_t index, const supervisor::LookAtRepository&)
   const std::uint64_t life = hosts_[index].life;
   queue_.in(random_.below(seconds(3)), [this, index, life] {
     if (lives(index, life))
-      feed(index, life, look_at_repository(hosts_[index].daemon->claim));
+      feed(index, life, look_at_repository(index));
   });
 }
 
-supervisor::RepositorySeen Simulation::look_at_repository(ClaimWatch& watch) const {
+supervisor::RepositorySeen Simulation::look_at_repository(std::size_t index) {
   using State = supervisor::RepositorySeen::State;
-  if (repository_.is_away)
+  ClaimWatch& watch = hosts_[index].daemon->claim;
+  if (repository_.is_away || hosts_[index].is_offline)
     return {State::kUnknown, "it does not answer"};
   if (repository_.system_id.empty())
     return {State::kEmpty};

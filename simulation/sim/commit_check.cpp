@@ -47,8 +47,19 @@ void CommitCheck::promoted(std::size_t host, const Wal& wal, bool replaced) {
   kept_.truncate(kept_.common(wal));
 }
 
+void CommitCheck::restored(const Wal& wal) {
+  if (missing_in(wal) == 0)
+    return;
+  sim_.count("happened: an announced loss of commits");
+  forget_all_but(wal);
+}
+
 void CommitCheck::give_up(const Wal& wal, Excuse excuse) {
   sim_.excuse(excuse);
+  forget_all_but(wal);
+}
+
+void CommitCheck::forget_all_but(const Wal& wal) {
   given_up_.push_back(kept_);
   kept_.truncate(kept_.common(wal));
 }

@@ -18,6 +18,8 @@ class CommitCheck {
   void acknowledged_alone(std::size_t host, Duration alone_for);
   // `replaced`: another node has won an election since this one did.
   void promoted(std::size_t host, const Wal& wal, bool replaced);
+  // A restore tells up to when it has come.
+  void restored(const Wal& wal);
   // An operator has accepted the loss of all commits that this log lacks.
   void give_up(const Wal& wal, Excuse excuse);
 
@@ -31,6 +33,7 @@ class CommitCheck {
   }
 
  private:
+  void forget_all_but(const Wal& wal);
   void report(const char* invariant, std::size_t host, const std::string& what);
 
   Simulation& sim_;

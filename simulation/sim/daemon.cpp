@@ -211,19 +211,23 @@ void Simulation::poll(std::size_t index, std::uint64_t life) {
   if (!hosts_[index].daemon->policy)
     hosts_[index].daemon->poll.start(clocks(index).boot);
   const Duration wait = milliseconds(50) + random_.below(milliseconds(500)) + flux_.slowness();
-  queue_.in(wait, [this, index, life, answer = flux_.ask(random_)] {
-    if (!lives(index, life))
-      return;
-    if (!hosts_[index].daemon->policy)
-      hosts_[index].daemon->poll.answered(answer);
-    plan_poll(index, life);
-    feed(index, life, supervisor::ListingAnswered{answer});
-    const std::string backend = std::visit([](const auto& each) { return each.backend; }, answer);
-    if (const auto instances = flux_.instances(options_.instances, backend)) {
-      feed(index, life, supervisor::InstancesKnown{*instances, backend});
-      feed(index, life, app_as_flux_tells(index));
-    }
-  });
+  const discovery::Answer no_route = discovery::Bad{"", discovery::Fault::kUnreachable, "no route"};
+  queue_.in(wait,
+            [this, index, life, answer = hosts_[index].lacks_api ? no_route : flux_.ask(random_)] {
+              if (!lives(index, life))
+                return;
+              if (!hosts_[index].daemon->policy)
+                hosts_[index].daemon->poll.answered(answer);
+              plan_poll(index, life);
+              feed(index, life, supervisor::ListingAnswered{answer});
+              if (hosts_[index].lacks_api)
+                return;
+              const std::string backend = flux_.backend_of_specification(answer);
+              if (const auto instances = flux_.instances(options_.instances, backend)) {
+                feed(index, life, supervisor::InstancesKnown{*instances, backend});
+                feed(index, life, app_as_flux_tells(index));
+              }
+            });
 }
 
 }  // namespace fluxpg::simulation

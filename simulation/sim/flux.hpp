@@ -122,6 +122,11 @@ class Flux {
       return discovery::Bad{name, discovery::Fault::kEmpty, "a well-formed empty list"};
     return discovery::Good{name, std::move(rows)};
   }
+  // From now on this backend gives every specification. Otherwise it is the one that gave the list.
+  void pin_specification(std::size_t backend) { pinned_ = "server" + std::to_string(backend); }
+  std::string backend_of_specification(const discovery::Answer& list) const {
+    return pinned_.value_or(std::visit([](const auto& each) { return each.backend; }, list));
+  }
   // The number of instances in the specification; nullopt: no answer.
   std::optional<std::uint32_t> instances(std::uint32_t really, const std::string& backend) const;
 
@@ -146,6 +151,7 @@ class Flux {
   std::string app_;
   std::vector<Backend> backends_;
   std::map<std::string, WallPoint> running_since_;
+  std::optional<std::string> pinned_;
   std::int64_t listings_ = 0;
   std::uint32_t most_claimed_ = 0;
   std::optional<discovery::Fault> fault_;

@@ -82,6 +82,8 @@ struct Host {
   std::uint64_t lsn = 0;
   // Processes.
   bool there = false;         // the machine answers packets
+  bool is_offline = false;    // it reaches no backup repository
+  bool lacks_api = false;     // it does not reach the Flux API
   bool held = false;          // must not start before a fault ends
   bool stopped = false;       // by SIGSTOP or a suspension: the machine exists, but does not answer
   bool suspended = false;     // stopped by a suspension, in which the steady clock stops, too

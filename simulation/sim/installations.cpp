@@ -16,6 +16,8 @@ void Simulation::rent(std::size_t index, std::size_t number) {
                     std::to_string(1 + number % kPerNetwork);
   machine.is_twin = false;
   machine.was_surplus = false;
+  machine.is_offline = machine.lacks_api = false;
+  reconnect(index);
   for (const Service service : kServices)
     network_.open(index, service);
 }

@@ -79,12 +79,17 @@ void Invariants::check_clusters() {
     founded_seen_ = true;
     founded_at_ = seen_.now();
   }
-  if (founded > 1 && !seen_.app_is_old() && every_survivor_is_unlisted()) {
+  if (founded < 2)
+    return;
+  if (!seen_.app_is_old() && every_survivor_is_unlisted()) {
     over_ = true;
     return sim_.excuse("unlisted-survivor");
   }
-  if (founded > 1)
-    sim_.violate("one-cluster", std::to_string(founded) + " clusters were created");
+  if (!every_survivor_is_unlisted() || seen_.writable())
+    return sim_.violate("one-cluster", std::to_string(founded) + " clusters were created");
+  // The other invariants see to it that the first one stays down, and that its database is kept.
+  sim_.count("happened: a new cluster in place of a lost one");
+  sim_.give_up_cluster();
 }
 
 // True if every node with data of the first cluster was unlisted, and could not have called the

@@ -51,6 +51,7 @@ void Replication::stop(std::size_t host) {
   if (nodes_[host].rewinds)
     drop_data(host);
   nodes_[host].patroni = nodes_[host].busy = false;
+  nodes_[host].copy_needs.reset();
   nodes_[host].loops_from = sim_.now();
   ++nodes_[host].life;
 }
@@ -78,17 +79,6 @@ void Replication::drop_data(std::size_t host) {
   node.wal = {};
   node.flushed = node.replayed = 0;
   sim_.host(host).system_id.clear();
-}
-
-void Replication::copy_data(std::size_t host, std::size_t primary) {
-  Node& node = nodes_[host];
-  node.data = true;
-  node.rewinds = node.was_unfit = false;
-  node.wal = nodes_[primary].wal;
-  node.flushed = node.replayed = node.wal.end();
-  node.lineage = nodes_[primary].lineage;
-  sim_.host(host).system_id = node.lineage.system_id;
-  plan_loop(host, milliseconds(10));
 }
 
 void Replication::plan_loop(std::size_t host, Duration wait) {
@@ -148,9 +138,13 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
 void Replication::act(std::size_t host, const PatroniKeys& keys) {
   const Node& node = nodes_[host];
   if (!node.data)
-    return create_or_clone(host, keys);
+    return get_data(host, keys);
   if (!keys.database.empty() && keys.database != node.lineage.system_id)
     return end_postgres(host);
+  // The data is older than etcd's.
+  if (store_.find("initialize") == nullptr)
+    write(host,
+          {{store_.has("initialize", 0)}, {store_.put("initialize", node.lineage.system_id)}});
   if (node.role == Role::kDown)
     return start_postgres(host, keys);
   if (keys.leader == host)
@@ -207,34 +201,6 @@ void Replication::start_postgres(std::size_t host, const PatroniKeys& keys) {
     set_role(host, Role::kStandby);
     if (leader != host)
       set_upstream(host, leader);
-  });
-}
-
-void Replication::create_or_clone(std::size_t host, const PatroniKeys& keys) {
-  if (keys.leader == host)
-    return write(host, {{store_.has("leader", keys.leader_revision)}, {store_.remove("leader")}});
-  if (!keys.leader) {
-    if (!write_now(host, {{store_.has("initialize", 0)}, {store_.put("initialize", kDatabase)}}))
-      return;
-    sim_.trace(host, "creates the database");
-    if (std::ranges::any_of(nodes_, &Node::data))
-      sim_.violate("one-database", seen_.host(host).name + " creates a second database");
-    sim_.host(host).system_id = kDatabase;
-    nodes_[host].data = created_ = true;
-    nodes_[host].wal.promote(++reigns_, 1);
-    nodes_[host].flushed = nodes_[host].replayed = nodes_[host].wal.end();
-    return plan_loop(host, seconds(1));
-  }
-  const std::size_t primary = *keys.leader;
-  if (!reaches_primary(host, primary) || nodes_[primary].damage_id != 0)
-    return;  // a clone checks each page
-  nodes_[host].busy = true;
-  later(host, seconds(3), [this, host, primary, run = nodes_[primary].run] {
-    nodes_[host].busy = false;
-    if (nodes_[primary].run != run || !connects(host, primary, Service::kPostgres))
-      return;
-    sim_.trace(host, "clones the database");
-    copy_data(host, primary);
   });
 }
 

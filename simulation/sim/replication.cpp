@@ -36,6 +36,7 @@ void Replication::tick() {
         node.report.refuses)
       continue;
     node.wal.commit();
+    node.was_primary_at = sim_.now();
     node.flushed = node.replayed = node.wal.end();
     stream(i);
     acknowledge(i);
@@ -45,6 +46,7 @@ void Replication::tick() {
   if (!complete_copies_.empty())
     check_decision();
   expire_keys();
+  end_failed_restore();
   watch_keys();
 }
 

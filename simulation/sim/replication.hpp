@@ -107,6 +107,12 @@ class Replication {
   // All nodes get a dump of one size, and then their data grows by the other until the faults end.
   void dump_and_grow(std::uint64_t dump, std::uint64_t growth);
 
+  // copies.cpp
+  void write_to(Repository& repository);
+  // Of the clone or restore that ends next; nullopt: there is none.
+  std::optional<Duration> time_until_copy_ends() const;
+  void advance_copies(Duration by);
+
   // clients.cpp
   void run_clients(std::size_t host, Duration lasts);
   void hold_transaction(Duration lasts) { long_transaction_until_ = sim_.now() + lasts; }
@@ -143,6 +149,8 @@ class Replication {
 
   supervisor::PostgresPlace place(std::size_t host) const;
   std::optional<std::size_t> primary() const { return check_.primary(); }
+  bool has_copy(std::size_t host) const { return nodes_[host].data && !nodes_[host].rewinds; }
+  bool copies(std::size_t host) const { return nodes_[host].copy_needs.has_value(); }
   bool streams(std::size_t host) const { return nodes_[host].receives; }
   std::size_t missing_on(std::size_t host) const { return check_.missing_in(nodes_[host].wal); }
   bool every_copy_is_lost() const;
@@ -243,7 +251,9 @@ class Replication {
     std::uint64_t life = 0;  // changes when Patroni ends
     std::uint64_t turn = 0;  // its next loop
     TimePoint loops_from{};
-    bool busy = false;             // starts, copies, rewinds, races or promotes
+    bool busy = false;                   // starts, copies, rewinds, races or promotes
+    std::optional<Duration> copy_needs;  // the time that is left of its clone or restore
+    TimePoint was_primary_at{};
     std::string standing;          // its tag
     std::int64_t voted_under = 0;  // the revision of /sync for which its member key has its vote
     bool crashed_as_primary = false;
@@ -311,6 +321,15 @@ class Replication {
   // clients.cpp
   void measure_clients(std::size_t host);
 
+  // copies.cpp: how a node gets its data.
+  void get_data(std::size_t host, const PatroniKeys& keys);
+  void create(std::size_t host);
+  void clone(std::size_t host, std::size_t primary);
+  void restore(std::size_t host);
+  void copy_while(std::size_t host, std::function<bool()> goes_on, std::function<void()> then);
+  void copy_data(std::size_t host, std::size_t primary);
+  void end_failed_restore();
+
   // ailments.cpp
   void tell_of_data(std::size_t host);
   void check_repair(std::size_t host);
@@ -359,8 +378,6 @@ class Replication {
   void act_as_leader(std::size_t host, const PatroniKeys& keys);
   void announce(std::size_t host, const PatroniKeys& keys);
   void start_postgres(std::size_t host, const PatroniKeys& keys);
-  void create_or_clone(std::size_t host, const PatroniKeys& keys);
-  void copy_data(std::size_t host, std::size_t primary);
   void drop_data(std::size_t host);
   void demote(std::size_t host, const std::string& why);
   void follow(std::size_t host, std::size_t primary);
@@ -390,6 +407,7 @@ class Replication {
   std::vector<Node> nodes_;
   std::vector<Trap> traps_;
   std::uint64_t ticks_ = 0;
+  std::size_t restorer_ = 0;  // the node that has begun a restore last
   bool created_ = false;
   bool setting_is_bad_ = false;
   bool has_clients_ = false;

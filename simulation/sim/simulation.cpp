@@ -66,8 +66,17 @@ bool Simulation::run_until(const std::function<bool()>& holds, Duration limit) {
 Now Simulation::clocks(std::size_t index) const {
   const Host& host = hosts_[index];
   const Duration boot = now().time_since_epoch() + host.boot_offset;
-  const Duration since_1970 = seconds(1'800'000'000) + now().time_since_epoch() + host.wall_offset;
-  return {TimePoint(boot), SteadyPoint(boot - host.asleep), WallPoint(since_1970)};
+  return {TimePoint(boot), SteadyPoint(boot - host.asleep), true_time() + host.wall_offset};
+}
+
+WallPoint Simulation::true_time() const {
+  return WallPoint(seconds(1'800'000'000) + now().time_since_epoch() + aged_);
+}
+
+void Simulation::age(Duration by) {
+  aged_ += by;
+  for (std::size_t host = 0; host < hosts_.size(); ++host)
+    leap_clock(host, by);
 }
 
 void Simulation::advance_etcd() {
@@ -186,7 +195,12 @@ void Simulation::lose_etcd(std::size_t index) {
   if (lost == nullptr)
     return;
   trace(hosts_.size(), "no node has etcd's data any more");
-  given_up_[lost->id] = lost->log.size();
+  give_up_cluster();
+}
+
+void Simulation::give_up_cluster() {
+  given_up_[cluster()->id] = cluster()->log.size();
+  looked_at_ = 0;
   founded_ = nullptr;
   postgres_leader_.reset();
   invariants_->begin_anew();
@@ -288,6 +302,13 @@ void Simulation::isolate(std::size_t index) {
   for (std::size_t peer = 0; peer < hosts_.size(); ++peer) {
     if (peer != index)
       network_.cut_both(index, peer);
+  }
+}
+
+void Simulation::reconnect(std::size_t index) {
+  for (std::size_t peer = 0; peer < hosts_.size(); ++peer) {
+    if (!hosts_[peer].is_offline)
+      network().heal_both(index, peer);
   }
 }
 

@@ -18,6 +18,7 @@
 #include "simulation/sim/queue.hpp"
 #include "simulation/sim/scores.hpp"
 #include "simulation/sim/states.hpp"
+#include "simulation/sim/wal.hpp"
 
 namespace fluxpg::simulation {
 
@@ -39,7 +40,8 @@ struct Options {
   // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections.
   // Otherwise the first primary stays.
   bool replication = false;
-  bool strict = false;  // SYNCHRONOUS=strict
+  bool strict = false;               // SYNCHRONOUS=strict
+  Duration copy_takes = seconds(3);  // a clone or a restore
   std::optional<PatroniRule> without_rule = {};
   // A name in kPolicies. With any other policy than "ours", only the scores are counted, and no
   // invariant is checked.
@@ -72,6 +74,8 @@ struct Repository {
   std::string system_id;  // of the database that has used it; empty: none has
   bool has_backup = false;
   TimePoint renewed{};  // its claim
+  std::string renewed_by = {};
+  Wal wal = {};  // with Options::replication
 };
 
 class Invariants;
@@ -112,7 +116,10 @@ class Simulation : private etcd_model::Surroundings {
   void leap_clock(std::size_t host, Duration by) {
     hosts_[host].boot_offset += by, hosts_[host].leapt_at = now();
   }
+  // So much time passes on all clocks, in which nothing happens.
+  void age(Duration by);
   void isolate(std::size_t host);
+  void reconnect(std::size_t host);     // ends all cuts of its links
   void make_primary(std::size_t host);  // without Options::replication
   // Creates a stopped container again at another address, with its disk. The old address stays
   // listed.
@@ -145,6 +152,7 @@ class Simulation : private etcd_model::Surroundings {
                  std::function<void(std::size_t)> then);
   void forget_traps() { traps_.clear(); }
   Now clocks(std::size_t host) const;
+  WallPoint true_time() const;
   std::size_t host_called(const std::string& name) const;
   void input(std::size_t host, const supervisor::Input& input) {
     feed(host, hosts_[host].life, input);
@@ -174,6 +182,8 @@ class Simulation : private etcd_model::Surroundings {
   // Clusters that were replaced, or whose data was lost on all nodes, and the length of their logs
   // at that time.
   const std::map<ClusterId, std::size_t>& given_up() const { return given_up_; }
+  // The nodes have founded another cluster in place of the current one.
+  void give_up_cluster();
   // The first primary of this etcd cluster.
   std::optional<std::size_t> postgres_leader() const { return postgres_leader_; }
   // nullptr without Options::replication.
@@ -314,7 +324,7 @@ class Simulation : private etcd_model::Surroundings {
   supervisor::AppSeen app_as_flux_tells(std::size_t host);
   void write_to_repository();
   void perform(std::size_t host, const supervisor::LookAtRepository& action);
-  supervisor::RepositorySeen look_at_repository(ClaimWatch& watch) const;
+  supervisor::RepositorySeen look_at_repository(std::size_t host);
   bool restore_database(std::size_t host);  // false: it has failed
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
@@ -376,6 +386,7 @@ class Simulation : private etcd_model::Surroundings {
   std::optional<std::size_t> postgres_leader_;
   Repository repository_;
   bool app_is_old_ = false;
+  Duration aged_{};
   std::uint64_t version_ = 0;
 };
 

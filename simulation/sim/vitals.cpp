@@ -124,6 +124,8 @@ void Replication::look_around(std::size_t host) {
   report.streams = node.receives;
   if (sim_.now() < node.starts_from)
     report.marks["recovery"] = ticks_;
+  if (node.copy_needs)
+    report.marks["copy"] = ticks_;
   report_room(host, report);
   if (!machine.daemon)
     return;  // each input may be the one at which a fault lets the daemon crash
