@@ -7,7 +7,7 @@ set(image COMPONENT image EXCLUDE_FROM_ALL)
 install(DIRECTORY tools/fluxpg patroni/fluxpg_patroni DESTINATION /usr/lib/python3/dist-packages ${image})
 foreach(tool backup=backup.cli compare-wal=wal_comparison data-directory=data_directory database-import=importing.cli
              first-aid=first_aid make-database=importing.creation pgbackrest-push=backup.push set-up-backups=backup.set_up
-             psql-at-primary=psql relink-tablespaces=tablespaces_aside share-cores=cores show-sessions=top.cli
+             psql-at-primary=psql read-copy=copy_end relink-tablespaces=tablespaces_aside share-cores=cores show-sessions=top.cli
              upgrade-database=upgrade.cli)
   string(REGEX MATCH "(.*)=(.*)" tool ${tool})
   set(file ${CMAKE_CURRENT_BINARY_DIR}/tools/bin/${CMAKE_MATCH_1})

@@ -424,6 +424,7 @@ membership:
     - containers/test_recovery.py
     - containers/test_stops.py
     - containers/test_wiped.py
+    - containers/healing/test_survivors.py
     - containers/operating/test_lost_database.py
     - containers/healing/test_moves.py
     - containers/manual/test_own_hosts.py

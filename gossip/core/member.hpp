@@ -58,6 +58,27 @@ struct Roles {
   bool operator==(const Roles&) const = default;
 };
 
+// What the others cannot find out by asking the node's programs.
+struct Condition {
+  bool has_resigned = false;  // no commit should wait for it
+  bool etcd_follows = false;  // of an unreachable learner: its etcd has caught up
+  bool operator==(const Condition&) const = default;
+};
+
+// What a node still has, while its cluster has no primary.
+struct Remains {
+  std::uint32_t etcd_rank = 0;  // a supervisor::EtcdCopy, or one more with a proof
+  std::int64_t etcd_revision = 0;
+  // Where the WAL on its disk ends. A timeline of 0: it has no copy of the database.
+  std::uint32_t timeline = 0;
+  std::uint64_t lsn = 0;
+  std::int64_t complete_until_ms = 0;  // unix time; it has all commits from before
+  // When it goes on by itself, in unix time; 0: that depends on the node `awaited`, if any.
+  std::int64_t goes_on_at_ms = 0;
+  std::string awaited = {};
+  bool operator==(const Remains&) const = default;
+};
+
 // What a node announces about itself. Each change raises its incarnation.
 struct NodeInfo {
   NodeId id;
@@ -87,6 +108,11 @@ struct NodeInfo {
   std::optional<Roles> roles;              // nullopt: a node of 0.5.0 or older
   // An operator has told this node that a new database may be made; nullopt: no.
   std::optional<bool> orders_new_database;
+  // The rules that it follows; nullopt: those of 0.6.0 or before, without the fields around this
+  // one.
+  std::optional<std::uint32_t> protocol;
+  std::optional<Condition> condition;
+  std::optional<Remains> remains;
   // Kept so that a newer node recognises its own announcement when an older node repeats it.
   // Otherwise it would refute that announcement for ever.
   UnknownFields unknown;

@@ -82,9 +82,28 @@ struct Bulletin {
   bool operator==(const Bulletin&) const = default;
 };
 
+// The sender gets no answer from the Flux API. The receiver passes its own next one on.
+struct ListRequest {
+  NodeId from;
+  bool operator==(const ListRequest&) const = default;
+};
+
+struct ListRow {
+  std::string address;
+  std::optional<WallPoint> running_since;
+  bool operator==(const ListRow&) const = default;
+};
+
+struct ListCopy {
+  std::string backend;
+  std::vector<ListRow> rows;
+  std::uint32_t instances = 0;  // 0: unknown
+  bool operator==(const ListCopy&) const = default;
+};
+
 using Message = std::variant<Ping, Ack, IndirectPing, IndirectAck, Sync, verdict::Ballot,
                              verdict::Vote, verdict::FoundingPlan, verdict::FoundingPromise,
-                             verdict::FoundingStart, StatusLine, Bulletin>;
+                             verdict::FoundingStart, StatusLine, Bulletin, ListRequest, ListCopy>;
 
 // Sends an answer over the connection on which a message came. Only the transport can read it.
 using Route = StrongNumber<struct RouteTag>;

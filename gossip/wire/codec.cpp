@@ -76,7 +76,7 @@ class Writer {
   void put(const T& v) { layout(*this, v); }
   template <class T>
   void put(const Newest<T>& v) {
-    if (v.is_written())
+    if (v.is_written)
       put(v.value);
   }
   void put(const gossip::UnknownFields& v) { buffer_.write(v.bytes.data(), v.bytes.size()); }
@@ -88,7 +88,7 @@ class Writer {
   }
   template <class T>
   static std::uint32_t width(const Newest<T>& v) {
-    return v.is_written() ? 1 : 0;
+    return v.is_written ? 1 : 0;
   }
   static std::uint32_t width(const gossip::UnknownFields& v) { return v.count; }
 

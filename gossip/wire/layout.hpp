@@ -39,13 +39,13 @@ template <class T>
 struct NotNegative {
   T& value;
 };
-// The last optional field of a structure that nodes pass on. Without a value it is not written. An
-// older node would keep a nil as an unknown field, and then refute its own announcement.
+// An optional field at the end of a structure that nodes pass on. It is not written for a node that
+// does not know it. That node would keep a nil as an unknown field, and refute its own
+// announcement.
 template <class T>
 struct Newest {
   T& value;
-  const gossip::UnknownFields& after;
-  bool is_written() const { return value || after.count != 0; }
+  bool is_written;
 };
 
 // Deduction guides for clang 14, which cannot deduce them itself.
@@ -60,7 +60,7 @@ Choice(T&, std::remove_const_t<T>) -> Choice<T>;
 template <class T>
 NotNegative(T&) -> NotNegative<T>;
 template <class T>
-Newest(T&, const gossip::UnknownFields&) -> Newest<T>;
+Newest(T&, bool) -> Newest<T>;
 
 void layout(auto& a, Is<Endpoint> auto& v) {
   a(Text{v.address, kMaxAddress}, v.port);
@@ -71,12 +71,22 @@ void layout(auto& a, Is<gossip::Ports> auto& v) {
 }
 
 void layout(auto& a, Is<gossip::NodeInfo> auto& v) {
+  const bool is_new = v.protocol || v.unknown.count != 0;
   a(v.id, v.incarnation, Text{v.name, kMaxName}, Ipv4{v.address}, v.ports,
     Text{v.version, kMaxName}, Choice{v.data, gossip::DataState::kOnlyPostgres}, v.cluster,
     v.member, Text{v.system_id, kMaxName}, v.timeline, v.lsn, Text{v.postgres_role, kMaxName},
     v.shadow, v.stopping, v.leaving, v.founding_round, Text{v.founding_token, kMaxToken},
-    v.postgres_settings, v.predecessor, v.roles, Newest{v.orders_new_database, v.unknown},
-    v.unknown);
+    v.postgres_settings, v.predecessor, v.roles,
+    Newest{v.orders_new_database, is_new || v.orders_new_database}, Newest{v.protocol, is_new},
+    Newest{v.condition, is_new}, Newest{v.remains, is_new}, v.unknown);
+}
+
+void layout(auto& a, Is<gossip::Condition> auto& v) {
+  a(v.has_resigned, v.etcd_follows);
+}
+void layout(auto& a, Is<gossip::Remains> auto& v) {
+  a(v.etcd_rank, v.etcd_revision, v.timeline, v.lsn, v.complete_until_ms, v.goes_on_at_ms,
+    Text{v.awaited, kMaxName});
 }
 
 void layout(auto& a, Is<gossip::Roles> auto& v) {
@@ -130,6 +140,18 @@ void layout(auto& a, Is<gossip::StatusLine> auto& v) {
 
 void layout(auto& a, Is<gossip::Bulletin> auto& v) {
   a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}, v.grace_ms);
+}
+
+void layout(auto& a, Is<gossip::ListRequest> auto& v) {
+  a(v.from);
+}
+
+void layout(auto& a, Is<gossip::ListRow> auto& v) {
+  a(Ipv4{v.address}, v.running_since);
+}
+
+void layout(auto& a, Is<gossip::ListCopy> auto& v) {
+  a(Text{v.backend, kMaxUrl}, List{v.rows, kMaxList}, v.instances);
 }
 
 void layout(auto& a, Is<verdict::Electorate> auto& v) {

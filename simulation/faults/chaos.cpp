@@ -79,6 +79,18 @@ void begin_upgrade(Simulation& sim, const Chaos& chaos) {
          [&sim, dump, growth] { sim.replication()->dump_and_grow(dump, growth); });
 }
 
+// Other faults have come before it, and go on for a while. Returns when it ends.
+TimePoint lose_majority(Simulation& sim, const Chaos& chaos) {
+  const Duration begins = sim.random().below(chaos.faults);
+  const Duration lasts =
+      minutes(1) + sim.random().below(minutes(5) + sim.options().rules.best_copy_wait);
+  const char* kind = sim.random().below(3) == 0 ? "most-cut-off-and-unlisted" : "most-hosts-leave";
+  sim.at(begins, [&sim, kind, lasts, survivor = sim.random().below(chaos.nodes)] {
+    inject_fault(sim, *find_fault(kind), survivor, lasts);
+  });
+  return sim.now() + begins + lasts;
+}
+
 void inject_faults(Simulation& sim, const Chaos& chaos) {
   const TimePoint end = sim.now() + chaos.faults;
   for (std::uint64_t fault = 1; sim.now() < end; ++fault) {
@@ -120,15 +132,19 @@ std::string unsettled(const Simulation& sim, const Replication& replication) {
   return replication.has_planned_work() ? "the change of secret does not end" : "";
 }
 
+bool has_database_left(const Simulation& sim) {
+  for (std::size_t i = 0; i < sim.hosts(); ++i) {
+    if (!sim.host(i).system_id.empty())
+      return true;
+  }
+  return false;
+}
+
 void settle_database(Simulation& sim, Replication& replication) {
-  const TimePoint end = sim.now() + minutes(10);
+  const TimePoint end = sim.now() + minutes(15) + sim.options().rules.best_copy_wait;
   for (; !sim.over() && !unsettled(sim, replication).empty(); sim.run_for(seconds(1))) {
     if (replication.every_copy_is_lost())
       return sim.excuse("no-database-left");
-    if (replication.election_is_impossible() && replication.fail_over_by_hand()) {
-      sim.trace(sim.hosts(), "OPERATOR types: patronictl failover");
-      sim.excuse("failover-by-hand");
-    }
     if (sim.now() < end)
       continue;
     sim.violate("liveness", unsettled(sim, replication));
@@ -170,17 +186,14 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
   // In one run of four, faults also hit the bootstrap.
   if (!chaos.upgrade && sim.random().below(4) != 0)
     sim.run_for(seconds(60));
+  const TimePoint majority_returns = chaos.loses_majority ? lose_majority(sim, chaos) : sim.now();
   inject_faults(sim, chaos);
+  sim.run_for(std::max(majority_returns - sim.now(), Duration{}));
   end_faults(sim, chaos);
   if (sim.over())
     return sim.count("run: not judged to its end");
-  if (majority_of_disks_is_lost(sim)) {
-    // If no voter's data is left, no protocol can recover it.
-    if (!can_be_recovered(sim))
-      return sim.excuse("no-etcd-copy-left");
-    // A survivor may recover by itself first.
-    sim.at(minutes(2), [&sim, until = sim.now() + chaos.settle] { recover_by_hand(sim, until); });
-  }
+  if (majority_of_disks_is_lost(sim) && !has_database_left(sim))
+    return sim.excuse("no-database-left");
   sim.at(minutes(5), [&sim, until = sim.now() + chaos.settle] {
     stay_by_hand(sim);
     rejoin_by_hand(sim, until);

@@ -19,6 +19,8 @@ struct Chaos {
   std::vector<std::string> without;  // kinds of fault to leave out
   // The hosts are far apart, and the clients change hosts until the faults end.
   bool clients = false;
+  // Flux takes most voters away for so long that the others go on by themselves.
+  bool loses_majority = false;
   bool upgrade = false;  // all nodes ask for the next major, and later a mistake fills their disks
 };
 

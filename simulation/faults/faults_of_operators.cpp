@@ -43,10 +43,42 @@ void wipe_others(Sim& sim, std::size_t survivor, Duration lasts) {
   }
 }
 
+// A majority of the voters, without this host.
+std::vector<std::size_t> most_others(const Sim& sim, std::size_t survivor) {
+  std::vector<std::size_t> others;
+  for (std::size_t each = 0; each < sim.hosts(); ++each) {
+    if (each != survivor && sim.is_voter(each) &&
+        others.size() < etcd_model::majority(sim.voters()))
+      others.push_back(each);
+  }
+  return others;
+}
+
+// Each goes in its own way and at its own time, and may return with its disks.
+void lose_most_hosts(Sim& sim, std::size_t survivor, Duration lasts) {
+  const Duration spread = sim.fault_random().below(2) == 0 ? seconds(3) : minutes(1);
+  for (const std::size_t each : most_others(sim, survivor)) {
+    sim.at(sim.fault_random().below(spread), [&sim, each, lasts] {
+      sim.fault_random().below(3) == 0 ? sim.vanish(each) : sim.stop_container(each);
+      if (sim.fault_random().below(2) == 0)
+        sim.lose_disk(each);
+      unlist_for(sim, each, lasts);
+      start_again(sim, each, lasts - sim.fault_random().below(seconds(30)));
+    });
+  }
+}
+
+void cut_most_hosts_off(Sim& sim, std::size_t survivor, Duration lasts) {
+  const std::vector<std::size_t> others = most_others(sim, survivor);
+  split(sim, lasts, others);
+  for (const std::size_t each : others)
+    unlist_for(sim, each, lasts);
+}
+
 }  // namespace
 
-// Random runs use these faults only by name. If the returning majority cannot reach the recovered
-// cluster, it correctly continues the old one, and the run would report that.
+// Random runs never draw these faults. If a majority that an operator has given up cannot reach the
+// recovered cluster, it correctly continues the old one, and the run would report that.
 std::vector<FaultKind> faults_of_recoveries() {
   return {
       {"most-away-and-recovered",
@@ -55,7 +87,12 @@ std::vector<FaultKind> faults_of_recoveries() {
        recover_without_the_absent},
       {"others-wiped",
        "most other voters return with empty disks, and no operator comes while there are faults",
-       wipe_others}};
+       wipe_others},
+      {"most-hosts-leave",
+       "most other voters stop or vanish, and lose their rows; some return with their disks",
+       lose_most_hosts},
+      {"most-cut-off-and-unlisted",
+       "most other voters run on together, cut off and without their rows", cut_most_hosts_off}};
 }
 
 std::vector<FaultKind> faults_of_operators() {

@@ -184,6 +184,7 @@ const std::map<std::string, OnHost> kOnHosts = {
      [](Sim& s, std::size_t h, const ResolvedFault&) {
        s.input(h, supervisor::WorkOrdered{supervisor::Work::kSwitchover, s.host(h).name});
      }},
+    {"failover-forced", [](Sim& s, std::size_t h, const ResolvedFault&) { s.replication()->force_failover(h); }},
     {"host-vanishes",
      [](Sim& s, std::size_t h, const ResolvedFault& d) { s.vanish(h), start_again(s, h, d); }},
     {"container-killed",

@@ -58,6 +58,7 @@ Options options_for(const scenario::Scenario& scenario, std::uint64_t seed) {
   options.backends = scenario.backends;
   options.list = scenario.list;
   options.strict = scenario.strict;
+  options.first_database.has_repository = scenario.hosts.backups;
   if (scenario.in_containers || scenario.replication) {  // like the real nodes
     options.replication = true;
   }
@@ -67,6 +68,7 @@ Options options_for(const scenario::Scenario& scenario, std::uint64_t seed) {
     options.rules.dead_for_unlisted = waits.dead_for_unlisted;
     options.rules.dead_for_listed = waits.dead_for_listed;
     options.rules.replacement_wait = waits.replacement_wait;
+    options.rules.best_copy_wait = waits.best_copy_wait;
   }
   return options;
 }

@@ -1,6 +1,7 @@
 #include "simulation/harness/final_check.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <map>
 #include <set>
 #include <thread>
@@ -72,6 +73,30 @@ std::vector<RowId> missing(const std::vector<Acknowledged>& acknowledged, const 
   return lost;
 }
 
+// The time after which this node says that commits may be missing.
+std::optional<SteadyTime> announced_loss(const NodeView& view) {
+  for (const std::string& sentence :
+       view.says ? view.says->status.sentences : std::vector<std::string>{}) {
+    std::tm parts{};
+    if (::strptime(sentence.c_str(), "commits after %F %T UTC may be missing:", &parts) == nullptr)
+      continue;
+    const auto ago =
+        std::chrono::system_clock::now() - std::chrono::system_clock::from_time_t(::timegm(&parts));
+    return std::chrono::steady_clock::now() - ago;
+  }
+  return std::nullopt;
+}
+
+void give_up_rows_after(SteadyTime announced, const std::vector<Acknowledged>& acknowledged,
+                        FinalState& state) {
+  const std::set<RowId> lost(state.lost->begin(), state.lost->end());
+  for (const Acknowledged& each : acknowledged) {
+    if (each.at > announced && lost.contains(each.row))
+      state.given_up.insert(each.row);
+  }
+  std::erase_if(*state.lost, [&state](const RowId& row) { return state.given_up.contains(row); });
+}
+
 void judge_rows(const Machines& machines, std::size_t node, FinalState& state) {
   const std::vector<RowId>& lost = *state.lost;
   if (lost.empty())
@@ -111,7 +136,7 @@ void judge_identity(const Machines& machines, const std::map<std::size_t, Copy>&
 }  // namespace
 
 FinalState check_databases(const Machines& machines, const Observer& observer,
-                           const std::vector<Acknowledged>& acknowledged) {
+                           const std::vector<Acknowledged>& acknowledged, bool may_lose) {
   FinalState state;
   std::map<std::size_t, Copy> copies;
   const auto end = std::chrono::steady_clock::now() + kUntilPrimary;
@@ -148,6 +173,8 @@ FinalState check_databases(const Machines& machines, const Observer& observer,
   if (!primaries.empty())
     state.primary = judged;
   state.lost = missing(acknowledged, copies[judged]);
+  if (const auto announced = announced_loss(observer.view(judged)); announced && may_lose)
+    give_up_rows_after(*announced, acknowledged, state);
   judge_rows(machines, judged, state);
   return state;
 }

@@ -60,7 +60,7 @@ bool Readers::read_last_row(Reader& reader, Session& session) {
   const std::lock_guard lock(mutex_);
   ++reader.answers;
   if (answer.rows.at(0).at(0) == "f")
-    reader.old.push_back(asked);
+    reader.old.emplace_back(asked, last);
   return true;
 }
 
@@ -79,16 +79,17 @@ bool Readers::count_rows(const Reader& reader, Session& session, std::uint64_t& 
   return true;
 }
 
-void Readers::hand_over(Result& result) {
+void Readers::hand_over(Result& result, const std::set<RowId>& given_up) {
   const std::lock_guard lock(mutex_);
   for (const std::string& violation : std::exchange(violations_, {}))
     result.violations.push_back(violation);
   for (Reader& reader : readers_) {
     result.reads += std::exchange(reader.answers, 0);
-    const std::vector<SteadyTime> old = std::exchange(reader.old, {});
+    auto old = std::exchange(reader.old, {});
+    std::erase_if(old, [&given_up](const auto& read) { return given_up.contains(read.second); });
     if (old.empty())
       continue;
-    const Duration span = old.back() - old.front();
+    const Duration span = old.back().first - old.front().first;
     result.old_values += old.size();
     result.stale_reads = std::max(result.stale_reads, span);
     result.violations.push_back("an old value: at port " + std::to_string(reader.port) + " of " +

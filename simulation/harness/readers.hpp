@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -22,8 +23,9 @@ class Readers {
   Readers& operator=(const Readers&) = delete;
   void stop();
 
-  // Moves the counts and violations since the last call into the result.
-  void hand_over(Result& result);
+  // Moves the counts and violations since the last call into the result. A read may lack a row that
+  // the cluster has given up.
+  void hand_over(Result& result, const std::set<RowId>& given_up);
 
  private:
   // One for each node and port.
@@ -31,7 +33,8 @@ class Readers {
     std::size_t node = 0;
     int port = 0;
     std::size_t answers = 0;
-    std::vector<SteadyTime> old = {};  // when the reads began that lacked an acknowledged row
+    std::vector<std::pair<SteadyTime, RowId>> old =
+        {};  // when a read began, and the row that it lacked
   };
 
   void run(Reader& reader);

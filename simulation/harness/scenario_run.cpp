@@ -166,7 +166,6 @@ class Stage {
       readers_->stop();
       writers_->stop();
     }
-    readers_->hand_over(result);
     if (cross_)
       judge_cross_reads(result);
     auto acknowledged = writers_->acknowledged();
@@ -185,7 +184,11 @@ class Stage {
     result.seconds_with_rows = writers_->seconds_with_rows(began_, end);
     tell("comparing " + std::to_string(acknowledged.size()) +
          " acknowledged rows with the databases");
-    const FinalState state = check_databases(machines_, *observer_, acknowledged);
+    const FinalState state =
+        check_databases(machines_, *observer_, acknowledged, scenario.may_lose);
+    readers_->hand_over(result, state.given_up);
+    if (scenario.may_lose)
+      tell(std::to_string(state.given_up.size()) + " rows are missing after the announced time");
     const auto failovers = observer_->failovers();
     result.failovers.assign(failovers.begin() + failovers_before, failovers.end());
     result.clusters = state.clusters;

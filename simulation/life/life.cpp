@@ -197,6 +197,11 @@ class Biographer {
       gap -= kRestAfterAgeing;
       sim_.age(gap);
       rests_until_ = sim_.now() + kRestAfterAgeing;
+    } else {
+      for (std::size_t host = 0; host < seen_.hosts(); ++host) {
+        if (auto& ended_at = sim_.host(host).daemon_ended_at)
+          *ended_at -= gap;
+      }
     }
     sim_.trace(seen_.hosts(), "SKIPS " + whole_seconds(gap));
     app_.skip(gap);

@@ -276,4 +276,36 @@ UPGRADE = Model(
     },
 )
 
-MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES, "leases": LEASES, "sessions": SESSIONS, "upgrade": UPGRADE}
+SURVIVAL = Model(
+    quick={
+        "safe-n3": "-DFAULTS=4",
+        "safe-n2-primary-votes": "-DFAULTS=8 -DNODES=2 -DVOTERS=1",
+        "safe-n2-standby-votes": "-DFAULTS=8 -DNODES=2 -DVOTERS=2",
+        "safe-n2-both-vote": "-DFAULTS=8 -DNODES=2 -DVOTERS=3",
+    },
+    big={"safe-n3-seven-faults": "-DFAULTS=7"},
+    mutants={
+        "no-witness": "-DFAULTS=4 -DWITHOUT=WITNESS",
+        "any-standby": "-DFAULTS=4 -DWITHOUT=COMPLETE",
+        "no-order": "-DFAULTS=4 -DWITHOUT=ORDER",
+        "silent-primary-did-nothing": "-DFAULTS=4 -DWITHOUT=FIRST_ENDED",
+        "was-unlisted": "-DFAULTS=8 -DNODES=2 -DVOTERS=3 -DWITHOUT=LISTED",
+        "no-half-hour": "-DFAULTS=4 -DWITHOUT=HALF_HOUR",
+        "half-hour-among-strangers": "-DFAULTS=5 -DWITHOUT=OURS",
+        "any-copy": "-DFAULTS=4 -DWITHOUT=BEST",
+        "unlisted-nodes-run-on": "-DFAULTS=4 -DWITHOUT=FENCE",
+        "returns-unasked": "-DFAULTS=4 -DWITHOUT=ASKING",
+        "returns-at-once": "-DFAULTS=5 -DWITHOUT=RETURN",
+        "returns-in-silence": "-DFAULTS=6 -DWITHOUT=TELLING",
+        "row-went-late": "-DFAULTS=5 -DWITHOUT=SOON",
+        "each-side-has-its-list": "-DFAULTS=4 -DWITHOUT=ONE_LIST",
+    },
+    meanings={
+        "told": "R2: a commit is missing, and nobody has said so",
+        "rows[0]&acked": "R3: a commit is dropped while a node that is not gone has it",
+        "cluster[0]==0": "R1: two clusters can acknowledge commits",
+    },
+)
+
+MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES, "leases": LEASES, "sessions": SESSIONS, "upgrade": UPGRADE,
+          "survival": SURVIVAL}

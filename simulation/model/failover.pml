@@ -14,7 +14,7 @@
  *
  * These definitions add detail. Each one multiplies the states, so a configuration chooses:
  * WAL      A standby receives, flushes and replays in three steps. It restarts, and is rewound.
- * WAIT     The primary loses its standbys, and 30 s pass. With STRICT it never goes on alone.
+ * WAIT     The primary loses its standbys, and fluxpgd lets it go on. With STRICT it never goes on alone.
  * HANGS    Any Patroni may hang for any time, so the key also expires under a running primary.
  *          Voters first stop following, and the key is only taken if /sync was not written.
  * ABSENT   quorum + 1 promises are enough. The deletion names the old primary and the standbys
@@ -108,7 +108,7 @@ byte cast, cast_at[NS];                 /* KEY_VOTE: votes with the present revi
 #define SYNC_WRITTEN VOTES_END
 #endif
 
-bool alone, waited;                     /* WAIT: no standby streams; that has lasted for 30 s */
+bool alone, waited;                     /* WAIT: no standby streams; fluxpgd has ended the wait */
 #if !defined(WAIT)
 #define MAY_EMPTY  true
 #elif defined(NO_WAIT)                  /* mutant: the primary goes on alone at once */

@@ -23,6 +23,8 @@ constexpr std::uint64_t kOneOf = 50;
 constexpr std::uint64_t kStrictOneOf = 7;
 constexpr std::uint64_t kNewAppOneOf = 3;  // the other apps grow old once they have a database
 constexpr std::uint64_t kUpgradeOneOf = 11;
+constexpr std::uint64_t kLostMajorityOneOf = 13;
+constexpr std::uint64_t kBucketOneOf = 5;
 
 Duration faults_last(const Wanted& wanted, std::uint64_t seed) {
   if (wanted.hours_of_faults > 0)
@@ -76,6 +78,10 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
   chaos.clients = wanted.clients;
   chaos.upgrade =
       wanted.replication && !wanted.clients && wanted.faults.empty() && seed % kUpgradeOneOf == 0;
+  chaos.loses_majority = wanted.replication && wanted.list == "flux" && wanted.faults.empty() &&
+                         !chaos.upgrade && seed % kLostMajorityOneOf == 0;
+  options.first_database.has_repository = chaos.loses_majority && seed % kBucketOneOf < 2;
+  options.rules.best_copy_wait = minutes(6);
   // With the real times, the faults would end before a move.
   if (chaos.clients)
     options.placement = {"", seconds(20), minutes(1)};

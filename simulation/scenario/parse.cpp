@@ -121,12 +121,12 @@ class Reader {
   }
 
   Scenario read() {
-    const Table top(
-        root_, "a scenario",
-        {"runs",  "nodes",    "spares",    "instances",   "backends", "seeds",  "founded",
-         "quick", "lasts",    "shadow",    "addresses",   "let",      "faults", "expect",
-         "never", "kills",    "tolerates", "replication", "strict",   "hosts",  "round_trip",
-         "disk",  "database", "backups",   "variables",   "settled",  "list",   "processor"});
+    const Table top(root_, "a scenario",
+                    {"runs",    "nodes",     "spares",  "instances",  "backends",  "seeds",
+                     "founded", "quick",     "lasts",   "shadow",     "addresses", "let",
+                     "faults",  "expect",    "never",   "kills",      "tolerates", "replication",
+                     "strict",  "may_lose",  "hosts",   "round_trip", "disk",      "database",
+                     "backups", "variables", "settled", "list",       "processor"});
     const std::string stem = out_.file.substr(out_.file.rfind('/') + 1);
     out_.name = stem.substr(0, stem.rfind('.'));
     read_runs(top.must("runs"));
@@ -145,6 +145,8 @@ class Reader {
       out_.quick = flag(top["quick"]);
     if (top["replication"])
       out_.replication = flag(top["replication"]);
+    if (top["may_lose"])
+      out_.may_lose = flag(top["may_lose"]);
     if (top["strict"])
       out_.strict = flag(top["strict"]);
     if (out_.strict && (out_.in_containers || !out_.replication))
@@ -254,7 +256,7 @@ class Reader {
       if (std::count(taken.begin(), taken.end(), name) > 0)
         bad(entry.first, "the name '" + name + "' is taken");
       check_known(entry.second, "role", text(entry.second),
-                  {"primary", "remover", "leader", "other"});
+                  {"primary", "remover", "leader", "learner", "other"});
       out_.let.emplace_back(name, text(entry.second));
     }
   }

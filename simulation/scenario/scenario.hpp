@@ -82,9 +82,10 @@ struct QuickWaits {
   Duration dead_for_unlisted = seconds(5);
   Duration dead_for_listed = seconds(15);
   Duration replacement_wait = seconds(15);
+  Duration best_copy_wait = seconds(60);
 };
 
-// What the harness builds the nodes on. The simulator does not look at it.
+// What the harness builds the nodes on. The simulator looks only at `backups`.
 struct Hosts {
   bool flux = false;  // `hosts: flux`; otherwise containers on one bridge
   Duration round_trip{};
@@ -113,6 +114,8 @@ struct Scenario {
   // Simulates commits and elections, as every scenario for containers does.
   bool replication = false;
   bool strict = false;  // SYNCHRONOUS=strict
+  bool may_lose =
+      false;  // the harness accepts missing rows after the time that the cluster announces
   Hosts hosts;
   Names variables;                // NAME=VALUE, for every container
   Duration settled = seconds(5);  // how long containers are healthy before each round

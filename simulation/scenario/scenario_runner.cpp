@@ -41,6 +41,11 @@ void ScenarioRunner::name_nodes() {
         if (world_.is_voter(each) && !taken(each))
           node = each;
       }
+    } else if (role == "learner") {
+      for (Node each = 0; each < world_.nodes() && !node; ++each) {
+        if (world_.is_member(each) && !world_.is_voter(each))
+          node = each;
+      }
     } else {
       node = find(role);
     }

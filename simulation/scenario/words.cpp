@@ -260,6 +260,7 @@ const std::vector<FaultWord> kWords = {
             "an operator runs etcdctl move-leader, and the node's etcd becomes the leader",
             {Need::kEtcdClient}),
     at_once("postgres-leads", "the node's PostgreSQL becomes the primary", kVirtual),
+    at_once("failover-forced", "an operator names the node in patronictl failover", kVirtual),
     of_all("patroni-paused", "an operator runs patronictl pause", {Need::kEtcdClient}),
     {"found-without",
      "an operator runs fluxpgctl found, and the bootstrap no longer waits for the nodes in `to`",

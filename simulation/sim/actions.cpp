@@ -279,7 +279,8 @@ void Simulation::perform(std::size_t index, const supervisor::RestoreEtcd& actio
     founded_ = &etcd_.clusters().at(made);
     const bool automatic = action.why == "recovered-automatically";
     count(automatic ? "happened: recovered automatically" : "happened: recovered by an operator");
-    if (automatic && replication_ && replication_->missing_on(index) > 0)
+    const bool claims_proof = automatic && !hosts_[index].persistent.restore_order()->lacks_proof;
+    if (claims_proof && replication_ && replication_->missing_on(index) > 0)
       violate(
           "acknowledged-commits-survive",
           hosts_[index].name + " recovers the cluster by itself, and lacks acknowledged commits");

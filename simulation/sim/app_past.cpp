@@ -45,7 +45,18 @@ void Simulation::write_to_repository() {
   repository_.renewed = now();
 }
 
-void Simulation::perform(std::size_t index, const supervisor::LookAtRepository&) {
+void Simulation::perform(std::size_t index, const supervisor::ReadCopy&) {
+  queue_.in(milliseconds(500), [this, index, life = hosts_[index].life] {
+    const Host& host = hosts_[index];
+    feed(index, life,
+         replication_ ? replication_->read_copy(index)
+                      : supervisor::CopySeen{host.timeline, host.lsn, true_time()});
+  });
+}
+
+void Simulation::perform(std::size_t index, const supervisor::LookAtRepository& action) {
+  if (action.is_first)
+    hosts_[index].daemon->claim = {};
   const std::uint64_t life = hosts_[index].life;
   queue_.in(random_.below(seconds(3)), [this, index, life] {
     if (lives(index, life))
@@ -62,14 +73,18 @@ supervisor::RepositorySeen Simulation::look_at_repository(std::size_t index) {
     return {State::kEmpty};
   if (!repository_.has_backup)
     return {State::kNoBackup, "the repository has no complete backup"};
-  const bool has_changed = watch.renewed && watch.renewed != repository_.renewed;
+  const bool is_own =
+      repository_.renewed_by == hosts_[index].name && !hosts_[index].system_id.empty();
+  const TimePoint renewed = is_own ? kNever : repository_.renewed;
+  const bool has_changed = watch.renewed && watch.renewed != renewed;
   if (has_changed || !watch.renewed || now() - watch.looked > kBlindAfter)
     watch.since = now();
   watch.has_changed = watch.has_changed || has_changed;
-  watch.renewed = repository_.renewed;
+  watch.renewed = renewed;
   watch.looked = now();
   const Duration lasts = watch.has_changed ? kRenewedClaimLasts : kClaimLasts;
-  return {State::kBackups, "", watch.has_changed, watch.since + lasts - now()};
+  return {State::kBackups, "", watch.has_changed, watch.since + lasts - now(),
+          replication_ ? replication_->end_of(repository_.wal) : supervisor::CopySeen{}};
 }
 
 bool Simulation::restore_database(std::size_t index) {

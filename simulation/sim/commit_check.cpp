@@ -6,7 +6,6 @@ namespace fluxpg::simulation {
 
 namespace {
 constexpr const char* kCommitsSurvive = "acknowledged-commits-survive";
-constexpr Duration kPromisedWait = seconds(30);
 }  // namespace
 
 void CommitCheck::acknowledged(std::size_t host, const Wal& wal, std::size_t end) {
@@ -21,14 +20,23 @@ void CommitCheck::acknowledged(std::size_t host, const Wal& wal, std::size_t end
     return;
   if (missing_in(wal) > 0)
     report(kCommitsSurvive, host, "acknowledges a commit, and lacks earlier ones");
+  acknowledged_at_.resize(kept_.common(wal));
+  acknowledged_at_.resize(end, sim_.true_time());
   kept_.copy(wal, end);
 }
 
-void CommitCheck::acknowledged_alone(std::size_t host, Duration alone_for) {
-  if (sim_.options().instances == 1 || (alone_for >= kPromisedWait && !sim_.options().strict))
-    return;
-  report("waits-for-standbys", host,
-         "acknowledges a commit alone after " + std::to_string(to_ms(alone_for) / 1000) + " s");
+void CommitCheck::written(const Wal& wal) {
+  const auto [reign, before] = wal.last();
+  written_at_[reign].resize(before + 1, sim_.true_time());
+}
+
+WallPoint CommitCheck::last_commit_in(Wal wal) const {
+  for (; wal.end() > 0; wal.truncate(wal.end() - 1)) {
+    const auto [reign, before] = wal.last();
+    if (before > 0)  // the first record of a reign is no commit
+      return written_at_.at(reign).at(before);
+  }
+  return {};
 }
 
 void CommitCheck::promoted(std::size_t host, const Wal& wal, bool replaced) {
@@ -47,11 +55,13 @@ void CommitCheck::promoted(std::size_t host, const Wal& wal, bool replaced) {
   kept_.truncate(kept_.common(wal));
 }
 
-void CommitCheck::restored(const Wal& wal) {
-  if (missing_in(wal) == 0)
-    return;
+bool CommitCheck::accept_announced_loss(const Wal& wal, const record::Loss& loss) {
+  const std::int64_t first_missing_ms = unix_ms(acknowledged_at_.at(kept_.common(wal)));
+  if (first_missing_ms < loss.complete_until_ms || loss.at_ms < first_missing_ms)
+    return false;
   sim_.count("happened: an announced loss of commits");
   forget_all_but(wal);
+  return true;
 }
 
 void CommitCheck::give_up(const Wal& wal, Excuse excuse) {

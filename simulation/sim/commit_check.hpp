@@ -1,10 +1,12 @@
 // The invariants about commits. They know what clients were told, and nothing of Patroni's rules.
 #pragma once
 
+#include <map>
 #include <optional>
 
 #include "simulation/sim/simulation.hpp"
 #include "simulation/sim/wal.hpp"
+#include "supervisor/core/record/loss.hpp"
 
 namespace fluxpg::simulation {
 
@@ -14,12 +16,13 @@ class CommitCheck {
 
   // The primary `host` has told its clients that the first `end` records of its log are kept.
   void acknowledged(std::size_t host, const Wal& wal, std::size_t end);
-  // It did so without a standby, and has had none for this time.
-  void acknowledged_alone(std::size_t host, Duration alone_for);
+  // A primary has added the last record of this log.
+  void written(const Wal& wal);
   // `replaced`: another node has won an election since this one did.
   void promoted(std::size_t host, const Wal& wal, bool replaced);
-  // A restore tells up to when it has come.
-  void restored(const Wal& wal);
+  // True if the cluster has said since when commits may be missing, and this log has all earlier
+  // ones. Those that it lacks are then given up.
+  bool accept_announced_loss(const Wal& wal, const record::Loss& loss);
   // An operator has accepted the loss of all commits that this log lacks.
   void give_up(const Wal& wal, Excuse excuse);
 
@@ -27,6 +30,7 @@ class CommitCheck {
   // none of the others.
   std::size_t only_in(const Wal& wal, const std::vector<Wal>& others) const;
   std::size_t missing_in(const Wal& wal) const { return kept_.end() - kept_.common(wal); }
+  WallPoint last_commit_in(Wal wal) const;
   // The node that has acknowledged a commit in the last two seconds.
   std::optional<std::size_t> primary() const {
     return sim_.now() - last_at_ < seconds(2) ? last_by_ : std::nullopt;
@@ -37,8 +41,10 @@ class CommitCheck {
   void report(const char* invariant, std::size_t host, const std::string& what);
 
   Simulation& sim_;
-  Wal kept_;                   // up to the last acknowledged commit
-  std::vector<Wal> given_up_;  // what `kept_` was before each loss
+  Wal kept_;                                // up to the last acknowledged commit
+  std::vector<WallPoint> acknowledged_at_;  // for each record of it
+  std::map<std::uint32_t, std::vector<WallPoint>> written_at_;  // for each record of a reign
+  std::vector<Wal> given_up_;                                   // what `kept_` was before each loss
   TimePoint last_at_{};
   std::optional<std::size_t> last_by_;
   std::optional<std::size_t> newest_;  // the primary that was elected last

@@ -57,6 +57,7 @@ void Replication::restore(std::size_t host) {
   restorer_ = host;
   const std::int64_t revision = store_.find("initialize")->mod_revision;
   copy_while(host, is_served, [this, host, revision, &repository] {
+    const std::uint32_t claimed = store_.read().sync.timeline;
     if (!write_now(host, {{store_.has("initialize", revision), store_.has("leader", 0)},
                           {store_.put("initialize", kDatabase), store_.remove("sync"),
                            store_.put("leader", seen_.host(host).name)}}))
@@ -69,8 +70,8 @@ void Replication::restore(std::size_t host) {
     sim_.host(host).system_id = kDatabase;
     lease_ends_ = sim_.now() + kTtl;
     elected_ = host;
-    check_.restored(node.wal);
-    lead(host, SyncKey{host, {}, 0, node.wal.timeline() + 1});
+    accept_announced_loss(host);
+    lead(host, SyncKey{host, {}, 0, std::max(node.wal.timeline(), claimed) + 1 + kUnseenTimelines});
   });
 }
 
@@ -112,6 +113,17 @@ void Replication::advance_copies(Duration by) {
     if (node.copy_needs)
       *node.copy_needs -= by;
   }
+}
+
+supervisor::CopySeen Replication::end_of(const Wal& wal) const {
+  return {wal.timeline(), wal.end(), check_.last_commit_in(wal)};
+}
+
+supervisor::CopySeen Replication::read_copy(std::size_t host) const {
+  Wal on_disk;
+  if (has_copy(host))
+    on_disk.copy(nodes_[host].wal, nodes_[host].flushed);
+  return end_of(on_disk);
 }
 
 void Replication::copy_data(std::size_t host, std::size_t primary) {

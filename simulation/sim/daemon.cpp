@@ -23,6 +23,8 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.shadow = host.shadow;
   config.runs_patroni = options_.runs_patroni;
   config.on_flux_host = options_.on_flux_hosts;
+  config.was_down_for = true_time() - host.daemon_ended_at.value_or(true_time());
+  config.strict_commit = options_.strict;
   config.first_database = options_.first_database;
   config.rules = options_.rules;
   config.placement = options_.placement;
@@ -132,7 +134,8 @@ void Simulation::see_processes(std::size_t index, std::uint64_t life) {
     }
     seen.patroni.state = hosts_[index].patroni ? To::kRunning : To::kStopped;
     seen.etcd_data = etcd_.has_data(index);
-    seen.postgres_data = !hosts_[index].system_id.empty();
+    seen.is_half_rewound = replication_ && replication_->rewinds(index);
+    seen.postgres_data = !hosts_[index].system_id.empty() && !seen.is_half_rewound;
     feed(index, life, seen);
     supervisor::PostgresSeen postgres{hosts_[index].postgres_role, hosts_[index].system_id};
     if (!hosts_[index].patroni)
@@ -151,7 +154,8 @@ void Simulation::see_processes(std::size_t index, std::uint64_t life) {
   queue_.in(stopped ? kLateTimer : seconds(1), [this, index, life] { see_processes(index, life); });
 }
 
-// Like the daemon's service: a voter reports the live nodes whose ports have failed twice in a row.
+// Like the daemon's service: a member reports the live nodes whose ports have failed twice in a
+// row.
 void Simulation::try_ports(std::size_t index, std::uint64_t life) {
   if (!lives(index, life))
     return;
@@ -159,7 +163,7 @@ void Simulation::try_ports(std::size_t index, std::uint64_t life) {
   Daemon& daemon = *hosts_[index].daemon;
   const supervisor::PortsSeen before = std::exchange(daemon.failed_ports, {});
   supervisor::PortsSeen seen;
-  for (std::size_t other = 0; other < hosts_.size() && is_voter(index); ++other) {
+  for (std::size_t other = 0; other < hosts_.size() && is_member(index); ++other) {
     if (other == index || !hosts_[other].daemon || hosts_[other].is_twin ||
         !network_.passes(other, index, Service::kGossip))
       continue;

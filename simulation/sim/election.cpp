@@ -45,27 +45,10 @@ void Replication::hand_over(std::size_t host, const PatroniKeys& keys) {
   });
 }
 
-bool Replication::election_is_impossible() {
-  if (sim_.cluster() == nullptr)
-    return false;
-  const PatroniKeys& keys = store_.read();
-  const auto has_copy = [this](std::size_t i) { return i < nodes_.size() && nodes_[i].data; };
-  if (keys.leader || keys.candidate || !keys.sync.leader || has_copy(*keys.sync.leader))
-    return false;
-  const auto copies = std::ranges::count_if(keys.sync.standbys, has_copy);
-  return static_cast<std::size_t>(copies) <= keys.sync.quorum;
-}
-
-// As the manual says: the operator names the node with the newest copy.
-bool Replication::fail_over_by_hand() {
-  std::size_t best = 0;
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    if (position(i) > position(best))
-      best = i;
-  }
-  const std::string request = R"({"member":")" + seen_.host(best).name + "\"}";
-  return nodes_[best].role == Role::kStandby &&
-         write_now(best, {{}, {store_.put("failover", request)}});
+bool Replication::force_failover(std::size_t candidate) {
+  const std::string request = R"({"member":")" + seen_.host(candidate).name + "\"}";
+  return nodes_[candidate].role == Role::kStandby &&
+         write_now(candidate, {{}, {store_.put("failover", request)}});
 }
 
 // A node that starts, clones or rewinds cannot tell its position.
@@ -111,7 +94,7 @@ void Replication::race(std::size_t host, const PatroniKeys& keys) {
   // Patroni also remembers members whose key has expired. It has forgotten a primary that fluxpg
   // replaces.
   std::erase_if(asked, [&](std::size_t voter) {
-    return voter == host || voter == nodes_.size() ||
+    return voter == host || voter >= nodes_.size() ||
            (keys.members.count(voter) == 0 && !answers(host, voter));
   });
   const auto contest =
@@ -182,8 +165,11 @@ void Replication::acquire(std::size_t host, const PatroniKeys& keys) {
     etcd::Txn txn{{store_.has("leader", 0)}, {store_.put("leader", seen_.host(host).name)}};
     if (obeys(PatroniRule::kAnswersAreFresh)) {
       txn.compares.push_back(store_.has("sync", keys.sync_revision));
+      SyncKey sync = keys.sync;
+      if (keys.forced && keys.candidate == host)
+        sync.leader = nodes_.size();  // the lost primary
       if (keys.sync.leader)
-        txn.writes.emplace_back(store_.put(keys.sync));
+        txn.writes.emplace_back(store_.put(sync));
     }
     if (!write_now(host, txn)) {
       if (nodes_[host].role == Role::kPrimary)
@@ -200,30 +186,6 @@ void Replication::acquire(std::size_t host, const PatroniKeys& keys) {
   });
 }
 
-// Only an operator's command excuses a loss, and not of commits on a node that could have been
-// asked.
-void Replication::accept_loss(std::size_t host, const PatroniKeys& keys) {
-  const bool forced = keys.forced && keys.candidate == host;
-  const bool survivors_listed = keys.sync.leader == nodes_.size();
-  const bool recovered =
-      survivors_listed ||
-      (!keys.sync.leader && seen_.counts().count("happened: recovered by an operator") > 0);
-  const std::size_t missing = check_.missing_in(nodes_[host].wal);
-  if (missing == 0 || (!forced && !recovered))
-    return;
-  bool elsewhere = false;
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    if (check_.missing_in(nodes_[i].wal) >= missing)
-      continue;
-    if (survivors_listed ? keys.sync.standbys.count(i) > 0
-                         : connects(host, i, Service::kPatroni) && seen_.host(i).daemon)
-      return;
-    elsewhere = true;
-  }
-  check_.give_up(nodes_[host].wal,
-                 elsewhere ? Excuse("commits-left-behind") : Excuse("commits-lost-with-disks"));
-}
-
 // The new primary first writes /sync: it waits for all earlier voters, and claims its timeline.
 void Replication::promote(std::size_t host, const PatroniKeys& keys) {
   Node& node = nodes_[host];
@@ -231,6 +193,8 @@ void Replication::promote(std::size_t host, const PatroniKeys& keys) {
       obeys(PatroniRule::kTimelineIsClaimed) ? std::max(keys.sync.timeline, keys.timeline) : 0;
   SyncKey sync{host, keys.sync.voters(), keys.sync.quorum,
                std::max(claimed, node.wal.timeline()) + 1};
+  if (keys.sync.leader == nodes_.size())
+    sync.timeline += kUnseenTimelines;
   sync.standbys.erase(host);
   node.busy = true;
   write(host, {{store_.has("sync", keys.sync_revision)}, {store_.put(sync)}},
@@ -274,8 +238,6 @@ void Replication::open_for_writes(std::size_t host) {
   node.answered = node.wal.end();
   node.leads_since = sim_.now();
   node.alone_since = kNever;
-  if (node.needed > 0)
-    node.had_standby_at = sim_.now();  // a primary that was alone before its crash stays so
 }
 
 }  // namespace fluxpg::simulation

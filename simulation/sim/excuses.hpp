@@ -14,8 +14,6 @@ struct ExcuseText {
 
 inline constexpr ExcuseText kExcuses[] = {
     // Commits
-    {"failover-by-hand",
-     "Too few copies were left for an election, so the operator named a primary."},
     {"commits-lost-with-disks",
      "After an operator's `recover` or failover, commits were missing that no disk had any more."},
     {"commits-left-behind",
@@ -32,7 +30,6 @@ inline constexpr ExcuseText kExcuses[] = {
     {"full-while-commits-wait",
      "The primary's disk filled with WAL for an absent standby that its commits were waiting for."},
     // The cluster
-    {"no-etcd-copy-left", "Every voter lost its disk. The run ends there.", "run: no copy left"},
     {"recovered-by-hand", "Most voters were lost, so the operator ran `fluxpgctl recover`."},
     {"rejoined-by-hand", "A node asked for `fluxpgctl recover --rejoin`, and the operator ran it."},
     {"unlisted-survivor",

@@ -16,8 +16,8 @@ namespace fluxpg::simulation {
 
 // What a node has seen of the claim in the backup repository.
 struct ClaimWatch {
-  std::optional<TimePoint> renewed;
-  TimePoint since{};  // its looks in a row have found that time
+  std::optional<TimePoint> renewed;  // kNever: by this node
+  TimePoint since{};                 // its looks in a row have found that time
   TimePoint looked{};
   bool has_changed = false;
 };
@@ -91,8 +91,10 @@ struct Host {
   bool etcd_hangs = false;
   TimePoint stopped_at{};
   bool shadow = false;
-  bool was_surplus = false;  // its daemon has announced that at some time
+  bool was_surplus = false;      // its daemon has announced that at some time
+  bool was_unreachable = false;  // likewise
   std::unique_ptr<Daemon> daemon;
+  std::optional<WallPoint> daemon_ended_at;  // by the true time
   std::uint64_t life = 0;
   bool patroni = false;
   bool patroni_restores = false;  // if it is the one that makes the database

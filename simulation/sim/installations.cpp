@@ -15,7 +15,7 @@ void Simulation::rent(std::size_t index, std::size_t number) {
   machine.address = "198.19." + std::to_string(number / kPerNetwork) + "." +
                     std::to_string(1 + number % kPerNetwork);
   machine.is_twin = false;
-  machine.was_surplus = false;
+  machine.was_surplus = machine.was_unreachable = false;
   machine.is_offline = machine.lacks_api = false;
   reconnect(index);
   for (const Service service : kServices)

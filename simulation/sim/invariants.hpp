@@ -81,8 +81,8 @@ inline constexpr InvariantText kInvariants[] = {
     {"acknowledged-commits-survive",
      "A client was told that its commit is kept, so every later primary must have it."},
     {"waits-for-standbys",
-     "A commit on one disk is lost with it. A primary goes on alone only after 30 s without a "
-     "standby; if strict, never."},
+     "A commit on one disk is lost with it. A primary goes on alone only when no standby with "
+     "every commit may return; if strict, never."},
     {"last-standby-stays",
      "If planned work takes down the last standby that confirms commits, writes stop, and then go "
      "to one disk only."},

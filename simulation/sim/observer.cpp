@@ -137,6 +137,7 @@ void Invariants::saw(std::size_t host, const supervisor::Action& action) {
     };
     if (news != nullptr && std::ranges::any_of(news->members, is_surplus))
       sim_.host(host).was_surplus = true;
+    UNREACH
   } else if (std::holds_alternative<supervisor::RunPatroni>(action)) {
     if (seen_.cluster() == nullptr)
       sim_.violate("patroni-after-founding",
@@ -330,11 +331,12 @@ void Invariants::check_promotion(const MembershipChange& change) {
                             seen_.has_own_list() ? seen_.hosts() : seen_.recent_instances().second);
   if (most % 2 == 0)
     --most;
-  // The successor of a surplus voter gets its vote first. An open decision can outlast that
-  // standing.
+  // The successor of a surplus voter, or of the only one if that is unreachable, gets its vote
+  // first. An open decision can outlast that standing.
   const auto was_surplus = [&](MemberId voter) {
     const auto where = seen_.etcd().host_of(change.cluster, voter);
-    return !where || seen_.host(*where).was_surplus;
+    return !where || seen_.host(*where).was_surplus ||
+           (change.voters_before.size() == 1 && seen_.host(*where).was_unreachable);
   };
   if (std::ranges::any_of(change.voters_before, was_surplus))
     ++most;

@@ -12,9 +12,6 @@ namespace {
 
 constexpr Duration kLoopWait = seconds(5);
 constexpr Duration kRetryTimeout = seconds(5);
-constexpr Duration kStandbyPatience = seconds(30);
-constexpr Duration kUnreachablePatience = minutes(2);
-constexpr int kMostRepeatedWaits = 2;
 
 using supervisor::Standing;
 
@@ -123,11 +120,13 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
                      : node.role == Role::kStandby ? "replica"
                      : node.data                   ? "demoted"
                                                    : "uninitialized";
+  const bool waits = node.role == Role::kPrimary && node.needed > 0 && node.alone_since != kNever;
   const std::string value =
       R"({"conn_url":"postgres://)" + seen_.host(host).name +
       R"(:5432/postgres","knows_absent":true,"role":")" + role + R"(","api_url":"https://)" +
       seen_.host(host).address + ":8008\"" +
       (node.standing.empty() ? "" : R"(,"tags":{"standing":")" + node.standing + "\"}") +
+      (waits ? R"(,"waits_for_standby":true)" : "") +
       (node.needs_restart ? R"(,"pending_restart":true)" : "") +
       (node.refuses_setting ? R"(,"refuses_settings":true})" : "}");
   const etcd::KeyValue* known = store_.find(store_.member(host));
@@ -168,8 +167,10 @@ void Replication::act_as_leader(std::size_t host, const PatroniKeys& keys) {
     write(host, {{},
                  {store_.put("history", std::to_string(timeline)),
                   store_.put("status", R"({"optime":1})")}});
-    const std::string config = R"({"synchronous_mode":"quorum","synchronous_node_count":)" +
-                               std::to_string(wanted_confirmations()) + "}";
+    const std::string config =
+        R"({"synchronous_mode":"quorum","synchronous_node_count":)" +
+        std::to_string(wanted_confirmations()) +
+        (seen_.options().strict ? R"(,"synchronous_mode_strict":true})" : "}");
     write(host, {{store_.has("config", 0)}, {store_.put("config", config)}});
   }
   if (keys.sync.leader != host)
@@ -219,9 +220,11 @@ void Replication::follow(std::size_t host, std::size_t primary) {
   if (source.timeline() == node.wal.timeline() || source.contains(node.wal) ||
       !reaches_primary(host, primary))
     return;
-  if (node.keeps_data)
+  // After a promotion without a proof, its own commits may be acknowledged ones.
+  const bool may_have_lost_commits = source.skips_after(node.wal.timeline(), kUnseenTimelines);
+  if (node.keeps_data || (may_have_lost_commits && obeys(PatroniRule::kKeepsOwnCommits)))
     return;
-  if (seen_.host(host).persistent.clones_postgres)
+  if (seen_.host(host).persistent.keeps_postgres() || may_have_lost_commits)
     check_removal(host, "rewinds");
   sim_.trace(host, "rewinds its copy of the database");
   end_postgres(host);
@@ -239,14 +242,26 @@ void Replication::follow(std::size_t host, std::size_t primary) {
 void Replication::configure(std::size_t host, const supervisor::RunPatroni& run) {
   nodes_[host].keeps_data = run.keeps_data;
   nodes_[host].standing = run.standing;
+  nodes_[host].leaves = run.leaves;
+  // A reload wakes the loop.
+  if (std::exchange(nodes_[host].alone_under, run.alone_under) != run.alone_under &&
+      nodes_[host].patroni)
+    plan_loop(host, soon());
+}
+
+std::vector<std::size_t> Replication::active_standbys(std::size_t host) const {
+  std::vector<std::size_t> active;
+  for (const auto& [standby, sender] : nodes_[host].senders) {
+    if (!nodes_[standby].leaves)
+      active.push_back(standby);
+  }
+  return active;
 }
 
 // All eligible voters, and others of the best standing to fill up. Worse standbys stay until /sync
 // has a better one.
 HostSet Replication::wanted_standbys(std::size_t host, const SyncKey& sync) const {
-  std::vector<std::size_t> streaming;
-  for (const auto& [standby, sender] : nodes_[host].senders)
-    streaming.push_back(standby);
+  std::vector<std::size_t> streaming = active_standbys(host);
   const auto standing = [this](std::size_t i) { return standing_in(nodes_[i].standing); };
   const auto rank = [&](std::size_t i) {
     return std::tuple(standing(i), !nodes_[i].standing.empty(), !sync.standbys.contains(i), i);
@@ -268,8 +283,7 @@ HostSet Replication::wanted_standbys(std::size_t host, const SyncKey& sync) cons
   return wanted;
 }
 
-// True if this node is unreachable, and /sync names a better one. It then does not stand, and waits
-// longer before it commits alone.
+// True if this node is unreachable, and /sync names a better one. It then does not stand.
 bool Replication::must_yield(std::size_t host, const PatroniKeys& keys,
                              bool may_still_start) const {
   const auto is_unreachable = [this](std::size_t i) {
@@ -282,29 +296,16 @@ bool Replication::must_yield(std::size_t host, const PatroniKeys& keys,
   return is_unreachable(host) && std::ranges::any_of(keys.sync.voters(), is_better);
 }
 
-bool Replication::may_go_on_alone(std::size_t host) {
-  Node& node = nodes_[host];
-  const Duration blind_for = sim_.now() - std::exchange(node.looked_for_standbys_at, sim_.now());
-  if (node.alone_since == kNever) {
-    node.repeated_waits = 0;
-  } else if (blind_for > 2 * kLoopWait && node.repeated_waits < kMostRepeatedWaits &&
-             obeys(PatroniRule::kCountsOnlyWatchedTime)) {
-    node.alone_since = sim_.now();
-    ++node.repeated_waits;
-  }
-  node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
-  if (!node.senders.empty() || seen_.options().strict)
-    return false;
-  const Duration patience =
-      must_yield(host, store_.read(), true) ? kUnreachablePatience : kStandbyPatience;
-  return sim_.now() - node.alone_since >= patience || !obeys(PatroniRule::kWaitsForStandbys);
-}
-
 // Changes synchronous_standby_names and /sync in turn, as long as any `needed` standbys that
 // acknowledge a commit and any quorum + 1 that elect a primary share one.
-void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t revision) {
+void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t revision,
+                         bool has_just_gone_alone) {
   Node& node = nodes_[host];
-  if (!may_go_on_alone(host) && node.senders.empty())
+  const bool is_alone = active_standbys(host).empty();
+  node.alone_since = is_alone ? std::min(node.alone_since, sim_.now()) : kNever;
+  const bool may_go_on =
+      node.alone_under == revision || !obeys(PatroniRule::kWaitsForStandbys) || has_just_gone_alone;
+  if (is_alone && !may_go_on)
     return;
   const HostSet& listed = sync.standbys;
   HostSet wanted = wanted_standbys(host, sync);
@@ -350,6 +351,8 @@ void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t rev
       wanted.empty() || (next.quorum < wanted.size() && within(wanted, node.names) && covered);
   if (!safe || next == sync)
     return;
+  if (is_alone)
+    check_going_alone(host, listed);
   node.busy = true;
   write(host, {{store_.has("sync", revision)}, {store_.put(next)}},
         [this, host, next, run = node.run](std::int64_t written) {
@@ -358,7 +361,7 @@ void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t rev
             return;
           sim_.trace(host, "has written /sync: " + store_.put(next).value);
           if (nodes_[host].run == run)
-            adjust(host, next, written);
+            adjust(host, next, written, next.standbys.empty());
         });
 }
 

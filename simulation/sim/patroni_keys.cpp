@@ -94,7 +94,8 @@ SyncKey PatroniStore::parse_sync(const std::string& value) const {
 }
 
 std::size_t PatroniStore::index_of(std::string_view name) const {
-  const std::size_t host = sim_.host_called(std::string(name));
+  const std::size_t host =
+      name == record::kBackups ? sim_.hosts() + 1 : sim_.host_called(std::string(name));
   CHECK(name_of(host) == name);
   return host;
 }

@@ -59,9 +59,11 @@ class PatroniStore {
   }
 
  private:
-  // The index after the last host stands for record::kLostPrimary.
+  // The two indexes after the last host stand for the names that are no nodes.
   std::string name_of(std::size_t host) const {
-    return host < sim_.hosts() ? sim_.host(host).name : record::kLostPrimary;
+    if (host < sim_.hosts())
+      return sim_.host(host).name;
+    return host == sim_.hosts() ? record::kLostPrimary : record::kBackups;
   }
   std::size_t index_of(std::string_view name) const;
   SyncKey parse_sync(const std::string& value) const;

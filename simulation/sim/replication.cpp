@@ -22,6 +22,8 @@ void Replication::tick() {
   ++ticks_;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     Node& node = nodes_[i];
+    if ((ticks_ + i) % 8 == 0 && may_be_given_up(i))
+      node.dispensable_at = sim_.now();
     if (stands_still(i))
       continue;
     if (node.role == Role::kStandby && sim_.now() >= node.replays_from)
@@ -36,6 +38,7 @@ void Replication::tick() {
         node.report.refuses)
       continue;
     node.wal.commit();
+    check_.written(node.wal);
     node.was_primary_at = sim_.now();
     node.flushed = node.replayed = node.wal.end();
     stream(i);
@@ -171,7 +174,7 @@ supervisor::PostgresPlace Replication::place(std::size_t host) const {
   const Node& node = nodes_[host];
   if (node.upgrading.work && node.upgrading.work->is_switching)
     return {};
-  return {seen_.host(host).postgres_role, node.data ? node.lineage.system_id : "",
+  return {seen_.host(host).postgres_role, has_copy(host) ? node.lineage.system_id : "",
           node.wal.timeline(), node.flushed};
 }
 

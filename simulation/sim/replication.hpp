@@ -21,6 +21,8 @@
 
 namespace fluxpg::simulation {
 
+// A promotion without a proof skips so many timeline numbers.
+constexpr std::uint32_t kUnseenTimelines = 10;
 constexpr Duration kTtl = seconds(20);  // of Patroni's keys
 
 class Replication {
@@ -112,6 +114,8 @@ class Replication {
   // Of the clone or restore that ends next; nullopt: there is none.
   std::optional<Duration> time_until_copy_ends() const;
   void advance_copies(Duration by);
+  supervisor::CopySeen read_copy(std::size_t host) const;
+  supervisor::CopySeen end_of(const Wal& wal) const;
 
   // clients.cpp
   void run_clients(std::size_t host, Duration lasts);
@@ -143,13 +147,12 @@ class Replication {
 
   // Operators. A request returns false if Patroni refuses it.
   bool switch_over(std::size_t candidate);
-  // True if so many copies are lost that no node can get enough votes.
-  bool election_is_impossible();
-  bool fail_over_by_hand();
+  bool force_failover(std::size_t candidate);
 
   supervisor::PostgresPlace place(std::size_t host) const;
   std::optional<std::size_t> primary() const { return check_.primary(); }
   bool has_copy(std::size_t host) const { return nodes_[host].data && !nodes_[host].rewinds; }
+  bool rewinds(std::size_t host) const { return nodes_[host].rewinds; }
   bool copies(std::size_t host) const { return nodes_[host].copy_needs.has_value(); }
   bool streams(std::size_t host) const { return nodes_[host].receives; }
   std::size_t missing_on(std::size_t host) const { return check_.missing_in(nodes_[host].wal); }
@@ -223,6 +226,7 @@ class Replication {
     std::uint64_t taken_down_run = 0;
     TimePoint repair_waits_until = kNever;  // on its own boot clock, which may leap
     TimePoint confirmed_at{};
+    TimePoint dispensable_at{};  // when the others last had a reason to stop waiting for it
     // What its daemon has measured.
     std::uint64_t daemon_life = 0;  // 0 also while it hangs
     std::uint64_t agent_life = 0;
@@ -245,7 +249,6 @@ class Replication {
     TimePoint sick_until{};
     TimePoint doubted_until{};
     TimePoint leads_since{};
-    TimePoint had_standby_at{};  // only for the invariant
     // Patroni.
     bool patroni = false;
     std::uint64_t life = 0;  // changes when Patroni ends
@@ -261,8 +264,8 @@ class Replication {
     std::int64_t raced_under = 0;  // revision of /sync
     TimePoint races_since{};
     TimePoint alone_since = kNever;
-    TimePoint looked_for_standbys_at{};
-    int repeated_waits = 0;
+    std::int64_t alone_under = 0;  // as in RunPatroni
+    bool leaves = false;
     TimePoint seen_at{};                           // when it last renewed its member key
     std::map<std::string, std::string> addresses;  // of the other nodes, from /etc/hosts
   };
@@ -382,8 +385,9 @@ class Replication {
   void demote(std::size_t host, const std::string& why);
   void follow(std::size_t host, std::size_t primary);
   std::size_t wanted_confirmations() const { return seen_.options().instances < 5 ? 1 : 2; }
-  bool may_go_on_alone(std::size_t host);
-  void adjust(std::size_t host, const SyncKey& sync, std::int64_t revision);
+  std::vector<std::size_t> active_standbys(std::size_t host) const;
+  void adjust(std::size_t host, const SyncKey& sync, std::int64_t revision,
+              bool has_just_gone_alone = false);
   HostSet wanted_standbys(std::size_t host, const SyncKey& sync) const;
   bool must_yield(std::size_t host, const PatroniKeys& keys, bool may_still_start) const;
 
@@ -398,6 +402,12 @@ class Replication {
   void promote(std::size_t host, const PatroniKeys& keys);
   void lead(std::size_t host, const SyncKey& sync);
   void open_for_writes(std::size_t host);
+
+  // losses.cpp: the invariants about going on without a node.
+  bool may_be_given_up(std::size_t host) const;
+  bool was_dispensable(std::size_t host) const;
+  void check_going_alone(std::size_t host, const HostSet& standbys);
+  bool accept_announced_loss(std::size_t host);
   void accept_loss(std::size_t host, const PatroniKeys& keys);
 
   Simulation& sim_;

@@ -142,6 +142,7 @@ void Simulation::kill_daemon(std::size_t index) {
   trace(index, "daemon ends");
   ++version_;
   host.daemon.reset();
+  host.daemon_ended_at = true_time();
   queue_.set_timer(index, kNever);
   ++host.life;
   host.crash_in.reset();

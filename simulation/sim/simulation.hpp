@@ -133,6 +133,7 @@ class Simulation : private etcd_model::Surroundings {
   // Starts an unused host behind the address of another one, whose router forwards nothing to it.
   void start_twin(std::size_t host, std::size_t original);
   void set_instances(std::uint32_t instances);
+  void set_copy_time(Duration time) { options_.copy_takes = time; }
   // The nodes learn of a change late, so these are the bounds of what they may still believe.
   std::pair<std::uint32_t, std::uint32_t> recent_instances() const;
   // True if no member, key of a node or line in a running node's /etc/hosts names this host.
@@ -324,6 +325,7 @@ class Simulation : private etcd_model::Surroundings {
   supervisor::AppSeen app_as_flux_tells(std::size_t host);
   void write_to_repository();
   void perform(std::size_t host, const supervisor::LookAtRepository& action);
+  void perform(std::size_t host, const supervisor::ReadCopy& action);
   supervisor::RepositorySeen look_at_repository(std::size_t host);
   bool restore_database(std::size_t host);  // false: it has failed
   // database.cpp

@@ -125,9 +125,6 @@ void Replication::confirm(const Sent& sent) {
   sender.flushed = standby.flushed;
   standby.confirmed_at = sim_.now();
   is_back(sent.standby);
-  // Patroni looks once per loop, so it may miss a standby that streams only briefly.
-  if (primary.needed > 0 && sim_.now() - sender.since >= kTtl)
-    primary.had_standby_at = sim_.now();
   acknowledge(sent.primary);
 }
 
@@ -146,11 +143,6 @@ void Replication::acknowledge(std::size_t primary) {
     return;
   check_version_of_commit(primary);
   check_.acknowledged(primary, node.wal, node.answered);
-  // The node of an app that has just grown from one instance has never had a standby to wait for.
-  if (node.needed == 0 && seen_.options().instances == 1)
-    node.had_standby_at = {};
-  if (node.needed == 0)
-    check_.acknowledged_alone(primary, sim_.now() - node.had_standby_at);
 }
 
 }  // namespace fluxpg::simulation

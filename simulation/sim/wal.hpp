@@ -16,6 +16,18 @@ class Wal {
   // Of the last record.
   std::uint32_t timeline() const { return reigns_.empty() ? 0 : reigns_.back().timeline; }
 
+  // The reign of the last record, and how many records that reign has before it.
+  std::pair<std::uint32_t, std::size_t> last() const {
+    return {reigns_.back().id, end_ - 1 - reigns_.back().begin};
+  }
+  // True if a timeline after `timeline` has skipped more than so many numbers.
+  bool skips_after(std::uint32_t timeline, std::uint32_t numbers) const {
+    const auto skips = [&](const Reign& a, const Reign& b) {
+      return b.timeline > timeline && b.timeline > a.timeline + numbers;
+    };
+    return std::ranges::adjacent_find(reigns_, skips) != reigns_.end();
+  }
+
   void commit() { ++end_; }
   // `reign` is never used twice. PostgreSQL has no such number: it cannot tell two timelines with
   // one number apart.

@@ -85,6 +85,7 @@ struct Options {
   std::string argument;
   std::string ui_listen = ui::kDefaultListen;
   std::string recover_app;
+  std::string recover_without;
   std::vector<std::string> recover_although;
   StatusRequest request;
   init::Request new_cluster;
@@ -145,6 +146,9 @@ void define_verbs(CLI::App& app, Options& o) {
   recover->add_option("--although-they-may-live", o.recover_although,
                       "the address, or else the name, of a lost voter that is not known to be "
                       "dead: you answer for it");
+  recover->add_option(
+      "--without", o.recover_without,
+      "the address of a silent node that is gone for good, so that this node stops waiting for it");
   recover->add_flag(
       "--rejoin", o.rejoin,
       "give up this node's data of a cluster that was recovered elsewhere, and join that one");
@@ -315,6 +319,8 @@ void complete(StatusRequest& request, const std::string& verb, const Options& o)
     request.args = {"--app", o.recover_app};
   for (const std::string& address : o.recover_although)
     request.args.insert(request.args.end(), {"--although-they-may-live", address});
+  if (!o.recover_without.empty())
+    request.args.insert(request.args.end(), {"--without", o.recover_without});
   if (o.rejoin)
     request.args.emplace_back("--rejoin");
 }

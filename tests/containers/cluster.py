@@ -26,7 +26,7 @@ SUBNETS_OF_TEST_HOSTS = [f"198.19.{third}" for third in range(224, 256)]
 # Settings of fluxpgd with which an eviction takes 20 s instead of 80 s.
 QUICK = {"flux": {"poll_period": "2s"}, "listing": {"absence_window": "10s"},
          "rules": {"dead_for_unlisted": "5s", "dead_for_listed": "15s", "replacement_wait": "15s",
-                   "identity_wait": "1s"}}
+                   "identity_wait": "1s", "best_copy_wait": "60s"}}
 # With these, a node waits a third of the time before first aid or a repair. One test of each such wait keeps the real one.
 QUICK_REPAIRS = {"rules": {"repair_speedup": 3}}
 

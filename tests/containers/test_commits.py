@@ -3,6 +3,7 @@ import pytest
 
 from cluster import QUICK
 from waiting import run, wait_until
+from witnesses import says, voters, wait_for_write
 
 ALONE = "on one disk only"
 
@@ -43,7 +44,7 @@ def test_restarted_standby_keeps_commits_that_it_had_not_replayed(cluster):
 
 
 def test_new_primary_waits_for_standbys_then_says_that_it_is_alone(make_cluster):
-    cluster = make_cluster(prepared=True, settings=QUICK)
+    cluster = make_cluster(prepared=True, settings=QUICK, env={"STANDBY_WAIT": "30s"})
     old, standbys = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     send(old, "STOP", "$(supervisorctl pid patroni)")  # it must not see its standbys go
@@ -71,8 +72,27 @@ def test_restarted_primary_waits_for_standbys(cluster):
         replication_into(node, works=False)
     send(primary, "KILL", "$(head -n 1 /var/lib/postgresql/data/postmaster.pid)")
     wait_until("PostgreSQL has restarted", lambda: primary.sql("SELECT pg_postmaster_start_time()") > started and primary.is_primary())
-    primary.sql("INSERT INTO t VALUES (1)")
-    assert primary.sql("SELECT now() - pg_postmaster_start_time()").total_seconds() >= 30
+    with pytest.raises(TimeoutError):
+        primary.sql("INSERT INTO t VALUES (1)", timeout=45)
+    replication_into(standbys[0], works=True)
+    primary.sql("INSERT INTO t VALUES (2)")
+
+
+def test_commits_wait_until_the_last_standby_is_given_up(make_cluster):
+    cluster = make_cluster(prepared=True, settings=QUICK)
+    primary, (dead, frozen) = cluster.wait_healthy(), cluster.standbys()
+    primary.sql("CREATE TABLE t (n bigint)")
+    dead.kill()
+    cluster.list([primary, frozen], instances=3)
+    wait_until("the dead voter is evicted", lambda: len(voters(primary)) == 2, step=3)
+    frozen.exec("pkill", "-STOP", "-x", "postgres")
+    with pytest.raises(TimeoutError):
+        primary.sql("INSERT INTO t VALUES (1)", timeout=75)
+    assert says(primary, f"It commits alone when {frozen.name} is gone for good or resigns, or at")
+    frozen.kill()
+    assert primary.ctl("recover", "--without", frozen.address).returncode == 0
+    wait_for_write(primary)
+    assert primary.sql("SELECT count(*) FROM t") == 1
 
 
 def test_strict_primary_never_commits_alone(make_cluster):

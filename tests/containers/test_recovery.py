@@ -74,8 +74,8 @@ def test_lost_majority_is_recovered_and_rejoins(cluster):
         wait_until(f"{node} gives up the old cluster",
                    lambda: any(node.folder.glob("etcd/data.set-aside-*")) or node.exec("fluxpgctl", "recover", "--rejoin"))
     wait_until("three voters", lambda: voters(survivor) == names(cluster.nodes), step=3)
-    wait_until("status names both former databases",
-               lambda: {one["node"] for one in survivor.status()["conditions"] if one["code"] == "own-commits-kept"} == set(names(lost)))
+    wait_until("status names the database with commits of its own",
+               lambda: {one["node"] for one in survivor.status()["conditions"] if one["code"] == "own-commits-kept"} == {lost[1].name})
     cluster.wait_healthy()
     for node in lost:
         assert node.status()["cluster_id"] == new_id
@@ -110,7 +110,7 @@ def test_newest_copy_leads_after_all_lose_etcd(cluster):
     wait_until("three voters", lambda: voters(primary) == names(cluster.nodes))
 
 
-def test_node_of_a_lost_etcd_cluster_waits_for_an_operator(make_cluster):
+def test_node_of_a_lost_etcd_cluster_joins_its_successor(make_cluster):
     cluster = make_cluster(prepared=True, settings=QUICK)
     cluster.wait_healthy()
     writer = cluster.writer()
@@ -128,8 +128,6 @@ def test_node_of_a_lost_etcd_cluster_waits_for_an_operator(make_cluster):
     cluster.wait_healthy()
     absent.start()
     wait_until("the node reports its old data", lambda: says(absent, "of another etcd cluster"))
-    absent.wipe("etcd")
     cluster.list(cluster.nodes)
-    absent.start()
     cluster.wait_streaming()
     wait_for_all_rows(writer, cluster.nodes)

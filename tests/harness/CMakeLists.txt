@@ -23,7 +23,7 @@ function(harness_test name)  # harness_test(NAME FILE...)
   if(name IN_LIST patient)
     set(patience --patience 180)
   endif()
-  if(ARGN MATCHES "/files/(sick|flux)/" OR name IN_LIST long_lives)  # their `lasts` is only a deadline
+  if(ARGN MATCHES "/files/(sick|flux|survive)/" OR name IN_LIST long_lives)  # their `lasts` is only a deadline
     list(APPEND patience --brief)
   endif()
   add_test(NAME Harness.${name} COMMAND fluxpg-harness run --report ${PROJECT_BINARY_DIR}/logs/Harness.${name} ${patience} ${ARGN})

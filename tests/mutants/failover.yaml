@@ -48,9 +48,10 @@
 
 - name: rewinds-own-commits
   what: lets Patroni rewind the database of a cluster that was given up
+  test: supervisor_test OlderCopy.IsNotRewoundBeforeItIsCompared
   changes:
     - file: supervisor/core/postgres/database/patroni.cpp
-      text: observed.state.clones_postgres
+      text: observed.state.keeps_postgres()
       becomes: false
     - file: supervisor/core/postgres/repair/ladder.cpp
       text: has_own_commits()

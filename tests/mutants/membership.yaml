@@ -11,7 +11,7 @@
   what: adds a learner that has only called out, and never answered
   changes:
     - file: supervisor/core/etcd/membership/planner_input.cpp
-      text: if (`!was_reached`)
+      text: '!was_reached'
       becomes: false
 
 - name: any-surplus-steps-down

@@ -53,7 +53,7 @@
   what: lets the only node that Flux keeps give up its vote for a closed port
   changes:
     - file: supervisor/core/observation/eligibility.cpp
-      text: observed.votes(observed.self())
+      text: will_be_alone && `observed.votes(observed.self())`
       becomes: false
 
 - name: restart-clears-blame

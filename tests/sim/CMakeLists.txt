@@ -1,5 +1,5 @@
 fluxpg_test(sim_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES founding_test.cpp eviction_test.cpp decision_test.cpp joining_test.cpp recovery_test.cpp remover_test.cpp chaos_test.cpp
-  commit_check_test.cpp fault_test.cpp first_database_test.cpp moved_volumes_test.cpp policy_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
+  commit_check_test.cpp fault_test.cpp first_database_test.cpp moved_volumes_test.cpp policy_test.cpp survival_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
 fluxpg_test(upgrade_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES upgrade_test.cpp)
 fluxpg_test(setup_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES setup_test.cpp)
 fluxpg_test(dumps_test sim TIMEOUT 600 LINK fluxpg_health SOURCES dumps_test.cpp)

@@ -65,11 +65,12 @@ TEST_F(CommitCheckTest, NewCommitOfOldPrimaryIsReported) {
   EXPECT_EQ(sim.violations().size(), 1U);
 }
 
-TEST_F(CommitCheckTest, CommitAloneNeedsThirtySeconds) {
-  check.acknowledged_alone(0, seconds(30));
+TEST_F(CommitCheckTest, AnnouncedLossCoversOnlyLaterCommits) {
+  const std::int64_t acknowledged_at = unix_ms(sim.true_time());
+  EXPECT_FALSE(check.accept_announced_loss(diverged, {acknowledged_at + 1, acknowledged_at + 2}));
+  EXPECT_TRUE(check.accept_announced_loss(diverged, {acknowledged_at, acknowledged_at + 2}));
+  check.promoted(1, diverged, false);
   EXPECT_TRUE(sim.violations().empty());
-  check.acknowledged_alone(0, seconds(29));
-  EXPECT_EQ(sim.violations().size(), 1U);
 }
 
 }  // namespace

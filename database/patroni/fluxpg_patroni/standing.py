@@ -8,7 +8,6 @@ from typing import Any, Collection, Iterable, Mapping
 OTHERS_GO_FIRST = 10  # seconds. If the better nodes have elected no leader by then, they may be unable to.
 IS_KNOWN_WITHIN = 60  # seconds after a port has closed, or after all nodes have restarted
 STARTS_WITHIN = 60  # seconds of an election, for a better node whose PostgreSQL is down
-REPLACED_WITHIN = 120  # seconds. Too few standbys cannot replace a primary, and a pause forbids it.
 
 
 class Standing(enum.IntEnum):
@@ -77,11 +76,6 @@ def must_not_lead(name: str, tags: Mapping[str, Any], cluster: Any, may_still_st
     if of(tags) != Standing.UNREACHABLE:
         return False
     return any(standing < Standing.UNREACHABLE for other, standing in rivals(cluster, may_still_start).items() if other != name)
-
-
-def awaits_replacement(name: str, tags: Mapping[str, Any], cluster: Any, seconds_alone: float) -> bool:
-    """True while a primary without standbys should not commit alone. After such a commit, no other node could follow it."""
-    return seconds_alone < REPLACED_WITHIN and must_not_lead(name, tags, cluster, may_still_start=True)
 
 
 def lets_others_go_first(name: str, tags: Mapping[str, Any], sync: Any) -> bool:

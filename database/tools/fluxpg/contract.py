@@ -59,6 +59,7 @@ DAEMON_DATA = f"{ETCD_VOLUME}/fluxpg"
 # In PostgreSQL's data directory.
 SET_ASIDE = "pgsql_tmp.set-aside"  # clones and backups leave out what begins with pgsql_tmp
 UNFINISHED = ".new"  # a folder in which a database is made. Patroni deletes the data if it finds it
+REWIND_MARK = ".DS_Store"  # empty while pg_rewind works. That deletes each other file that the primary lacks. That of macOS is never empty
 RESERVE = "pg_stat_tmp/fluxpg-reserve"
 IMPORTED = "imported"
 IMPORT_RECORD = "imported.json"

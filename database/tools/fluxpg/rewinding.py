@@ -2,8 +2,8 @@
 import os
 from pathlib import Path
 
-# pg_rewind deletes each other file that the primary lacks. That of macOS is never empty.
-MARK = ".DS_Store"
+from .contract import REWIND_MARK
+
 # With this option, pg_rewind prints these words just before it changes the first file.
 OPTION = "--progress"
 BEGINNING = "need to copy"
@@ -11,7 +11,7 @@ BEGINNING = "need to copy"
 
 def is_half_done(data: str | Path) -> bool:
     try:
-        return os.path.getsize(Path(data, MARK)) == 0
+        return os.path.getsize(Path(data, REWIND_MARK)) == 0
     except OSError:
         return False
 
@@ -25,12 +25,12 @@ def _flush(folder: str | Path) -> None:
 
 
 def begin(data: str | Path) -> None:
-    Path(data, MARK).write_bytes(b"")
+    Path(data, REWIND_MARK).write_bytes(b"")
     _flush(data)
 
 
 def end(data: str | Path, exit_code: int, errors: str) -> None:
     """`errors` is what pg_rewind has written to stderr, in the locale C."""
     if exit_code == 0 or BEGINNING not in errors:
-        Path(data, MARK).unlink(missing_ok=True)
+        Path(data, REWIND_MARK).unlink(missing_ok=True)
         _flush(data)

@@ -22,12 +22,11 @@ from .common import cluster, majors
 from .common.errors import Failed
 from .common.host import become_postgres
 from .common.session import Session
-from .common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history, parse_lsn
+from .common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, last_commit_in, parse_history, parse_lsn
 
 PAGE_ADDRESS = slice(8, 16)  # in the header of a page
 HEADER_SIZE = 24  # of a record. It ends with the checksum of the whole record
-RECORD = re.compile(rb"^rmgr: .*?, lsn: (\w+/\w+), prev \S+ desc: (\w*)", re.MULTILINE)
-COMMITS = (b"COMMIT", b"COMMIT_PREPARED")
+RECORD = re.compile(r"^rmgr: .*?, lsn: (\w+/\w+), prev ", re.MULTILINE)
 # A link may carry a login, and yet lose each large packet.
 LARGE_ANSWER = "SELECT repeat('x', 65536)"
 # Patroni makes a standby's slot only when that has announced itself, so a missing one alone says nothing. A clone needs a second slot.
@@ -67,12 +66,15 @@ class OwnWal:
         """PostgreSQL also keeps empty and old files under future names."""
         return int.from_bytes(self._read(segment, 0, PAGE_ADDRESS.stop)[PAGE_ADDRESS], sys.byteorder) == segment.number * SEGMENT_SIZE
 
-    def _positions(self, segment: Segment, *options: str) -> list[tuple[int, bytes]]:
+    def dump(self, segment: Segment, *options: str) -> str:
         """Of the valid records. The last one of a file may end in the next, and pg_waldump would wait for one that does not exist."""
         following = Segment(segment.timeline, segment.number + 1)
         files = [self.folder / str(each) for each in (segment, following) if each in self.segments]
-        dump = subprocess.run([self.pg_waldump, *options, *files], capture_output=True, env={"LC_ALL": "C"}).stdout
-        return [(parse_lsn(lsn.decode()), kind) for lsn, kind in RECORD.findall(dump)]
+        done = subprocess.run([self.pg_waldump, *options, *files], capture_output=True, env={"LC_ALL": "C", "TZ": "UTC"})
+        return done.stdout.decode(errors="replace")
+
+    def _positions(self, segment: Segment, *options: str) -> list[int]:
+        return [parse_lsn(lsn) for lsn in RECORD.findall(self.dump(segment, *options))]
 
     def _record(self, timeline: int, lsn: int) -> Record:
         number, offset = divmod(lsn, SEGMENT_SIZE)
@@ -80,16 +82,16 @@ class OwnWal:
 
     def first_in(self, segment: Segment) -> Record | None:
         found = self._positions(segment, "--limit=1")
-        return self._record(segment.timeline, found[0][0]) if found else None
+        return self._record(segment.timeline, found[0]) if found else None
 
     def last_commit_in(self, segment: Segment) -> Record | None:
-        found = [lsn for lsn, kind in self._positions(segment, "--rmgr=Transaction") if kind in COMMITS]
-        return self._record(segment.timeline, found[-1]) if found else None
+        found = last_commit_in(self.dump(segment, "--rmgr=Transaction"), segment.timeline)
+        return self._record(segment.timeline, found.lsn) if found else None
 
     def last(self) -> Record | None:
         for segment in self.segments:
             if found := self._positions(segment):
-                return self._record(segment.timeline, found[-1][0])
+                return self._record(segment.timeline, found[-1])
         return None
 
     def lineage(self, timeline: int) -> Lineage:

@@ -29,7 +29,8 @@ std::string settings(bool quick) {
   if (!quick)
     return text + "}";
   return text + R"(,"listing":{"absence_window":"10s"},)" +
-         R"("rules":{"dead_for_unlisted":"5s","dead_for_listed":"15s","replacement_wait":"15s","identity_wait":"1s"}})";
+         R"("rules":{"dead_for_unlisted":"5s","dead_for_listed":"15s","replacement_wait":"15s","identity_wait":"1s",)" +
+         R"("best_copy_wait":"60s"}})";
 }
 
 // Flux allows 100,000 open files, but a container cannot have more than this machine allows.

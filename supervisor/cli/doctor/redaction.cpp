@@ -63,7 +63,7 @@ std::string own_words(const std::string& sentence) {
 bool quotes_nothing(const std::string& code) {
   return is_among(code,
                   "majority-lost voters-uncertain voter-lost recovery-needs-operator node-too-old "
-                  "no-cluster one-disk commits-wait "
+                  "no-cluster one-disk commits-wait half-rewound commits-may-be-lost "
                   "duplicate-identity gossip-port-closed rejoin-needed two-clusters etcd-full "
                   "other-database abstains joining left "
                   "etcd-silent name-in-use voter-not-heard voter-dead unlisted no-primary "

@@ -11,6 +11,7 @@
 #include "supervisor/core/etcd/member/unreachable_leader.hpp"
 #include "supervisor/core/etcd/membership/step_down.hpp"
 #include "supervisor/core/observation/eligibility.hpp"
+#include "supervisor/core/observation/list_relay.hpp"
 #include "supervisor/core/postgres/repair/room_keeper.hpp"
 #include "supervisor/core/postgres/repair/way_back.hpp"
 
@@ -57,6 +58,7 @@ class Agent::Impl {
     return observer_.take(now, gossip::ConnectionLost{input.endpoint, input.refused}, out_), true;
   }
   bool take(const Now& now, const ListingAnswered& input);
+  bool take_list(const Now& now, const discovery::Answer& answer);
   bool take(const Now& now, const InstancesKnown& input) { return observer_.take(now, input); }
   bool take(const Now& now, const EtcdReplied& input);
   bool take(const Now&, const HostStatus& input) { return observer_.take(input, out_); }
@@ -112,7 +114,10 @@ class Agent::Impl {
   bool take(const Now&, const OneOf<UpgradeDiskSeen, UpgradeHeard> auto& input) {
     return upgrade_.take(input);
   }
-  bool take(const Now& now, const RepositorySeen& input);
+  bool take(const Now& now, const RepositorySeen& input) {
+    return observer_.take(now, input), true;
+  }
+  bool take(const Now& now, const CopySeen& input) { return recovery_.take(now, input), true; }
   bool take(const Now&, const AppSeen& input) { return observer_.take(input); }
   bool take(const Now&, const UpgradeOrdered& input) { return upgrade_.take(input), true; }
   bool take(const Now& now, const UpgradeStepEnded& input) {
@@ -173,6 +178,7 @@ class Agent::Impl {
   Announcement announcement_;
   Eligibility eligibility_;
   PeerCache peers_;
+  ListRelay relay_;
   Bootstrap bootstrap_;
   Recovery recovery_;
   Reconciler members_;
@@ -229,6 +235,12 @@ bool Agent::Impl::take(const Now& now, const MessageReceived& input) {
     bootstrap_.take(*promise, state_);
   } else if (const auto* start = std::get_if<verdict::FoundingStart>(&input.message)) {
     bootstrap_.take(now, observed, *start, out_);
+  } else if (const auto* request = std::get_if<gossip::ListRequest>(&input.message)) {
+    relay_.take(*request, input.route);
+  } else if (const auto* copy = std::get_if<gossip::ListCopy>(&input.message)) {
+    if (copy->instances != 0 && observed.instances == 0)
+      observer_.take(now, InstancesKnown{copy->instances, copy->backend});
+    return take_list(now, answer_from(*copy));
   } else {
     bool news = observer_.take(now, input, out_);
     for (const gossip::Answered& answered : observer_.take_answers())
@@ -239,8 +251,14 @@ bool Agent::Impl::take(const Now& now, const MessageReceived& input) {
 }
 
 bool Agent::Impl::take(const Now& now, const ListingAnswered& input) {
-  observer_.take(now, input);
-  eligibility_.take(now, observer_.observed(now), input.answer);
+  relay_.take(now, observer_.observed(now), input.answer, out_);
+  return take_list(now, input.answer);
+}
+
+bool Agent::Impl::take_list(const Now& now, const discovery::Answer& answer) {
+  observer_.take(now, ListingAnswered{answer});
+  eligibility_.take(now, observer_.observed(now), answer);
+  recovery_.take(observer_.observed(now), answer, out_);
   observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
   return true;
 }
@@ -259,12 +277,6 @@ bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
         return deliver(tag, {now, observed, input.result});
       },
       *purpose);
-}
-
-bool Agent::Impl::take(const Now& now, const RepositorySeen& input) {
-  observer_.take(now, input);
-  first_database_.look_has_ended(now);
-  return true;
 }
 
 bool Agent::Impl::take(const Now&, const DatabaseSetAside&) {
@@ -293,7 +305,8 @@ bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
       pause_.request(now, observed, input.what == What::kPauseEvictions);
       break;
     case What::kFoundWithout:
-      out_.warn("an operator says that a cluster may be founded without " + input.address);
+      out_.warn("an operator says that the node at " + input.address + " is gone for good");
+      observer_.declare_gone(input.address);
       bootstrap_.without(input.address);
       break;
     case What::kNewDatabase:
@@ -335,7 +348,10 @@ void Agent::Impl::step(const Now& now) {
     tend_standing(now, observed);
   awaits_list_ = observer_.has_silent_voter() || has_new_node(now, observed) ||
                  eligibility_.awaits_list(now, observed) ||
-                 database_.failover().departures().awaits_list();
+                 database_.failover().departures().awaits_list() || recovery_.is_stranded() ||
+                 database_.standby_wait().awaits_list();
+  relay_.tick(now, observed, awaits_list_, out_);
+  awaits_list_ = awaits_list_ || relay_.awaits_list();
   if (observed.host_known && !only_watches())
     leave_.tick(now, observed, work_.answer_to_leave(), out_);
   if (!only_watches())
@@ -347,11 +363,14 @@ void Agent::Impl::step(const Now& now) {
   if (only_watches())
     return announce(now, observed), observer_.ask_others(now, out_);
   recovery_.remember_voters(now, observed, out_);
+  announcement_.set_remains(recovery_.remains());
   if (observed.host_known && !state_.left()) {
     announce(now, observed);  // a bootstrap relies on what this node says about its own disk
     bootstrap_.tick(now, observed, out_);
     bootstrap_.commit(now, observed, out_);
     first_database_.tick(now, observed, bootstrap_.lacks_database(), out_);
+    observer_.look_at_repository(now, first_database_.needs_look() || recovery_.is_stranded(),
+                                 out_);
     announcement_.set_order_for_new_database(first_database_.has_order());
     if (observer_.starts_new_cluster())
       forget_cluster();
@@ -381,7 +400,7 @@ void Agent::Impl::tend_standing(const Now& now, const Observation& observed) {
       {static_cast<std::uint32_t>(standing), step_down_.consents(), eligibility_.unreached()});
   work_.follow_standing(eligibility_.must_hand_over(now));
   const health::Report* own = judge_.view().report_of(observed.self());
-  database_.note_streaming(own != nullptr && own->streams);
+  database_.note_streaming(now, observed, own != nullptr && own->streams, out_);
 }
 
 // Comes before the other parts that care for PostgreSQL, because it tells them what is down on

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "supervisor/core/postgres/database/patroni_defaults.hpp"
+#include "supervisor/core/postgres/database/standby_wait.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -39,6 +40,13 @@ gossip::DataState announced_data(const Observation& observed, bool must_ask) {
   return observed.has_no_etcd_data() ? DataState::kOnlyPostgres : DataState::kHasEtcd;
 }
 
+gossip::Condition announced_condition(const Now& now, const Observation& observed) {
+  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
+  const bool etcd_follows =
+      is_unreachable && observed.view.own_has_caught_up(now) && observed.view.own()->learner;
+  return {observed.config.runs_patroni && Resignation::holds(observed), etcd_follows};
+}
+
 }  // namespace
 
 gossip::NodeInfo Announcement::first(const AgentConfig& config, const NodeId& self,
@@ -55,6 +63,7 @@ gossip::NodeInfo Announcement::first(const AgentConfig& config, const NodeId& se
   info.postgres_role = to_text(PostgresRole::kUnknown);
   info.leaving = state.consents();
   info.roles = gossip::Roles{};
+  info.protocol = kProtocol;
   return info;
 }
 
@@ -99,6 +108,8 @@ const gossip::NodeInfo* Announcement::update(const Now& now, const Observation& 
   tell(said_->leaving, state.consents());
   tell(said_->roles, roles_);
   tell(said_->orders_new_database, orders_new_database_ ? std::optional(true) : std::nullopt);
+  tell(said_->condition, announced_condition(now, observed));
+  tell(said_->remains, remains_);
   tell(said_->founding_round, plan == nullptr ? 0 : plan->round);
   const auto& founded = observed.view.founded();
   tell(said_->founding_token, state.cluster() && founded ? founded->token

@@ -18,6 +18,7 @@ class Announcement {
 
   void set_roles(gossip::Roles roles) { roles_ = std::move(roles); }
   void set_order_for_new_database(bool has_order) { orders_new_database_ = has_order; }
+  void set_remains(const std::optional<gossip::Remains>& remains) { remains_ = remains; }
   bool was_made() const { return said_.has_value(); }
   bool says_that_it_stops() const { return said_ && said_->stopping; }
 
@@ -25,6 +26,7 @@ class Announcement {
   std::optional<gossip::NodeInfo> said_;
   gossip::Roles roles_;
   bool orders_new_database_ = false;
+  std::optional<gossip::Remains> remains_;
   MemberId removed_;  // this etcd member ended because it had learned of its removal
   TimePoint removal_seen_at_{};
   bool ended_ = false;  // this was so at the last update, too

@@ -48,7 +48,8 @@ gossip::Seeds PeerCache::seeds(const Now& now, const Observation& observed) {
 }
 
 // Once a node is heard, the nodes that gossip knows replace the saved ones. Voters and founders
-// stay: their etcd may hold the only notice that the cluster was recovered elsewhere.
+// stay: their etcd may hold the only notice that the cluster was recovered elsewhere. All stay
+// while the cluster is out of reach, because they may have better copies of the database.
 void PeerCache::tick(const Now& now, const Observation& observed, Effects& out) {
   if (now.boot < saved_at_ + kSavePeersEvery)
     return;
@@ -64,8 +65,9 @@ void PeerCache::tick(const Now& now, const Observation& observed, Effects& out) 
       peers.push_back({id, member.info.address, member.info.ports.gossip});
   }
   for (const Peer& peer : observed.state.peers) {
-    const bool gone = members.count(peer.id) == 0 && is_voter_or_founder(observed.state, peer.id);
-    if (gone && peers.size() < kMaxPeers)
+    const bool is_stranded = observed.state.has_met_database && !observed.view.list_is_current(now);
+    const bool stays = is_stranded || is_voter_or_founder(observed.state, peer.id);
+    if (!members.contains(peer.id) && stays && peers.size() < kMaxPeers)
       peers.push_back(peer);
   }
   if (!heard || peers == observed.state.peers)

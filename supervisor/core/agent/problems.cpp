@@ -8,6 +8,7 @@
 #include "supervisor/core/report/failover.hpp"
 #include "supervisor/core/report/first_database.hpp"
 #include "supervisor/core/report/membership.hpp"
+#include "supervisor/core/report/survival.hpp"
 #include "supervisor/core/report/votes.hpp"
 
 namespace fluxpg::supervisor {
@@ -142,24 +143,11 @@ void tell_decisions(const Now& now, const Observation& facts, const Reconciler& 
   tell_ballot(now, facts, members.collector(), out);
 }
 
-// Patroni only clones while etcd names a database. A node that is down may still have that one.
-std::string database_only_in_etcd(const Now& now, const Observation& facts) {
-  const auto has_data = [&facts](const auto& other) {
-    return facts.alive(other.first) && !other.second.info.system_id.empty();
-  };
-  if (facts.view.database().empty() || !facts.view.list_is_current(now) ||
-      facts.host.postgres_data || std::ranges::any_of(facts.gossip.members(), has_data))
-    return "";
-  return "no running node has the database that etcd names. If all its copies are lost, also "
-         "delete etcd's volume on all nodes, on Flux with a hard redeploy. They then restore "
-         "their backups";
-}
-
 void tell_database(const Now& now, const Observation& facts, const Database& database,
                    NodeStatus& out) {
   const record::PatroniCluster& cluster = database.cluster();
   out.add({out.commits == Commits::kOneDisk ? Code("one-disk") : Code("commits-wait"), "",
-           commits_problem(out.commits, cluster)});
+           commits_problem(now, facts, out.commits, cluster, database.standby_wait())});
   out.add({"setup-stopped", "", database.setup().problem(facts)});
   out.add({"setting-up", "", database.setup().unfinished(facts)});
   if (facts.settings)
@@ -195,8 +183,17 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
   out.add({"sick-primary-stays", cluster.primary,
            report::sick_primary_stays(cluster.primary, obstacle)});
   out.add({"no-primary", "", missing_primary(cluster, facts)});
-  if (cluster.primary.empty())
-    out.add({"no-database", "", database_only_in_etcd(now, facts)});
+  database.election().describe(now, facts, out);
+  for (const auto& [key, loss] : facts.view.losses()) {
+    // Only errors become events and alerts.
+    const bool is_new = now.wall - wall_from_unix_ms(loss.at_ms) < std::chrono::hours(1);
+    out.add({"commits-may-be-lost", "", report::words(loss, key),
+             is_new ? Severity::kError : Severity::kWarning, key});
+  }
+  if (facts.host.is_half_rewound && cluster.primary.empty()) {
+    out.add({"half-rewound", out.self_name,
+             "a rewind on " + out.self_name + " was interrupted, so its data counts as no copy"});
+  }
   for (const std::string& name : nodes_that_confirm_nothing(cluster, facts))
     out.add(not_confirming(name, ""));
 }

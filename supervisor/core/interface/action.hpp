@@ -86,6 +86,9 @@ struct RunPatroni {
   std::string standing = {};                           // its tag; empty: an eligible voter
   std::vector<std::string> departed = {};              // nodes whose replication slots may go
   bool restores = false;  // a new database comes from the backup repository
+  // While /sync has this revision, a primary without a streaming standby commits alone; 0: never.
+  std::int64_t alone_under = 0;
+  bool leaves = false;  // the primary takes this node out of /sync
   bool operator==(const RunPatroni&) const = default;
 };
 // Saves this name for the node, and restarts the daemon with it.
@@ -160,7 +163,7 @@ using Action =
                  Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
                  CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName,
                  AskForSoundCopy, EndQuery, FreeWal, RunUpgradeStep, SaveUpgradeAttempts,
-                 AnnounceUpgrade, EndPooledSessions, GiveUpWayBack, LookAtRepository>;
+                 AnnounceUpgrade, EndPooledSessions, GiveUpWayBack, LookAtRepository, ReadCopy>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

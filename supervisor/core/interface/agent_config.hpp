@@ -18,6 +18,9 @@
 
 namespace fluxpg::supervisor {
 
+// A survivor goes on by itself only if all live nodes announce at least this number.
+constexpr std::uint32_t kProtocol = 1;
+
 struct AgentConfig {
   std::string app;
   std::string version;
@@ -37,6 +40,7 @@ struct AgentConfig {
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic
   bool on_flux_host = false;
+  Duration was_down_for{};  // before this start
   FirstDatabaseSettings first_database;
   // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and
   // it only waits for its repair.

@@ -18,8 +18,20 @@ struct FirstDatabaseSettings {
   bool lacks_volume = false;            // the data would not outlast this container
 };
 
+// Reads the WAL on this node's disk. The answer is CopySeen, unless that fails.
+struct ReadCopy {};
+
+// Where a copy of the database ends.
+struct CopySeen {
+  std::uint32_t timeline = 0;  // 0: there is no usable copy
+  std::uint64_t lsn = 0;
+  WallPoint last_commit = {};  // or an earlier time
+};
+
 // Reads this cluster's path in the backup repository. The answer is RepositorySeen.
-struct LookAtRepository {};
+struct LookAtRepository {
+  bool is_first = false;  // earlier looks were about another loss, and are forgotten
+};
 
 struct RepositorySeen {
   enum class State : std::uint8_t {
@@ -32,6 +44,7 @@ struct RepositorySeen {
   // For kBackups. The cluster that has made them renews a claim there while it runs.
   bool claim_was_renewed = false;  // since this node's first look
   Duration claim_lasts = {};       // from this look on, if it is not renewed again
+  CopySeen end = {};               // what a restore would bring
 };
 
 // What the Flux API has said about the app's specification, and about its earlier ones.

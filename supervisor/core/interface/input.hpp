@@ -69,10 +69,11 @@ struct HostStatus {
   Process etcd;
   Process patroni;
   bool etcd_data = false;      // a write-ahead log exists in the etcd data directory
-  bool postgres_data = false;  // PG_VERSION exists
+  bool postgres_data = false;  // a complete database exists
   // Why a data directory cannot be read; then the two fields above mean nothing.
   std::string unreadable;
-  bool etcd_elsewhere = false;  // etcd listens on an old address of this node
+  bool etcd_elsewhere = false;   // etcd listens on an old address of this node
+  bool is_half_rewound = false;  // a database that mixes two histories, which counts as none
   bool operator==(const HostStatus&) const = default;
 };
 // This node's PostgreSQL. `timeline` and `lsn` are the end of the log on disk, which is read while
@@ -147,6 +148,6 @@ using Input =
                  SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked,
                  VitalsHeard, OpinionHeard, WorkOrdered, WorkWanted, DiskSeen, WalFreed,
                  WaysBackSeen, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
-                 UpgradeStepEnded, UpgradeOrdered, PortsSeen, RepositorySeen, AppSeen>;
+                 UpgradeStepEnded, UpgradeOrdered, PortsSeen, RepositorySeen, AppSeen, CopySeen>;
 
 }  // namespace fluxpg::supervisor

@@ -58,11 +58,12 @@ struct ClusterMemory {
   ClusterId rejected_recovery = {};
   bool operator==(const ClusterMemory&) const = default;
 };
-// An operator's `recover` on this node.
+// A recovery on this node.
 struct RestoreOrder {
   // Successor and signature are added when the restored etcd is known.
   record::RecoveryNotice given_up;
-  std::string token;  // of the new cluster
+  std::string token;         // of the new cluster
+  bool lacks_proof = false;  // an automatic one that goes on from the best copy
   bool operator==(const RestoreOrder&) const = default;
 };
 
@@ -122,6 +123,13 @@ using LifeCycle =
                  life::Member, life::Evicted, life::Restoring, life::Restored>;
 const char* to_text(const LifeCycle& life);  // "unattached", …
 
+// Why another cluster may have taken the place of this node's.
+enum class Absence : std::uint8_t {
+  kNone,
+  kWasDown,
+  kWasUnlisted  // or Flux lists a node that this one has never met
+};
+
 struct NodeState {
   std::string app;
   Incarnation incarnation_limit;
@@ -133,12 +141,20 @@ struct NodeState {
   // Addresses of the other nodes, so that this node finds them without the Flux API.
   std::vector<Peer> peers;
   std::optional<LeaveState> leave;  // nullopt: the node does not leave
-  // PostgreSQL's data here may hold commits of its own, such as those of a cluster that was given
-  // up. It is set aside for good, and copied from the primary again, because both may have used the
-  // same timeline for different writes.
+  // PostgreSQL's data here is from a cluster that was given up. It is not rewound until its WAL has
+  // been compared with the primary's.
+  bool must_compare_wal = false;
+  // That data has commits of its own. It is set aside for good, and copied from the primary again.
   bool clones_postgres = false;
   // The app has had a database, so an empty one needs an operator's order.
   bool has_met_database = false;
+  // This standby has not streamed for so long that the primary may commit without it.
+  bool has_resigned = false;
+  Absence absence = Absence::kNone;  // etcd stays down meanwhile
+  // While there is no primary: this node's copy has all commits from before this unix time.
+  std::int64_t complete_until_ms = 0;
+  // Commits after that time may be missing, and etcd does not say so yet.
+  bool has_untold_loss = false;
   bool operator==(const NodeState&) const = default;
 
   template <class State>
@@ -164,6 +180,7 @@ struct NodeState {
   // The unfinished `recover`. nullptr: none.
   const RestoreOrder* restore_order() const;
 
+  bool keeps_postgres() const { return must_compare_wal || clones_postgres; }
   bool consents() const { return leave && leave->stage != LeaveState::Stage::kHandsOver; }
   bool left() const { return leave && leave->stage == LeaveState::Stage::kLeft; }
 };

@@ -21,18 +21,26 @@ struct ProblemKind {
 // into docs/reference/status.md, so the comments are Markdown, and their links start from that
 // page.
 inline constexpr ProblemKind kProblemKinds[] = {
-    // Too few voters answer, so PostgreSQL is read-only. See
-    // [recovery](../tasks/recover.md#the-majority-is-gone-for-good).
+    // Too few voters answer, so PostgreSQL is read-only. See [recovery](../tasks/recover.md).
     {"majority-lost",
-     "Start one of the lost voters. If they are gone for good, run `fluxpgctl recover`."},
+     "Start one of the lost voters if you can. Otherwise a survivor goes on by itself."},
+    // Nodes are lost, and the others [go on by themselves](guarantees.md#when-nodes-are-lost). The
+    // message says what they wait for, and which commits may be missing then.
+    {"recovery-waits", "Start a lost node if you can, so that no commit is lost. Otherwise wait."},
+    // This node was down or unlisted for so long that the others may have gone on without it.
+    {"may-be-replaced", "Wait, and let this node reach the nodes that Flux lists."},
     // A change of members was under way when the majority was lost.
     {"voters-uncertain",
      "Start the named nodes: only they know whether the last change of members took place."},
     // This voter does not answer, and the majority needs it.
     {"voter-lost", "Start that node."},
-    // The surviving node does not [recover by
-    // itself](../internals/protocols/recovery.md#without-an-operator). The message says why.
-    {"recovery-needs-operator", "Start the lost voters, or run `fluxpgctl recover`."},
+    // The surviving nodes do not go on by themselves. The message says why.
+    {"recovery-needs-operator", "Start the lost nodes, or recover the cluster by hand."},
+    // The cluster [went on without a proof](guarantees.md#when-nodes-are-lost) that it has every
+    // commit. After an hour this is a warning, until you run the command in its message.
+    {"commits-may-be-lost", "Check your application's writes after the time in the message."},
+    // The primary was lost while this node rewound its database, which now mixes two histories.
+    {"half-rewound", "Wait. The node clones the next primary."},
     // No node has the app's database, and the nodes [make no empty
     // one](../tasks/restore-everything.md#if-the-nodes-wait). The message says why.
     {"no-database", "Remove the cause that the message names, or start a node that has the data."},
@@ -69,7 +77,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     // The nodes have not bootstrapped a cluster yet, or this node has not found it. *Now* says what
     // they wait for.
     {"no-cluster", "Wait, or start the nodes that the bootstrap waits for."},
-    // The primary has fallen back to asynchronous commits, so no other node can take over.
+    // The primary commits without a standby, so no other node can take over.
     {"one-disk", "Bring a standby back."},
     // Commits wait, because too few standbys stream. [Guarantees](guarantees.md) says for how long.
     {"commits-wait", "Bring a standby back."},

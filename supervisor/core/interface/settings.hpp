@@ -51,6 +51,10 @@ struct MembershipSettings {
   Duration identity_wait = seconds(3);
   // Like dead_for_unlisted, with more than kManyVoters. 5 s … 1 h
   Duration dead_for_unlisted_of_many = seconds(30);
+  // STANDBY_WAIT: a commit waits no longer for a standby. That outlasts the row of a dead host.
+  Duration standby_wait = minutes(180);
+  // Without a proof, the best copy goes on when the others have been gone so long. 10 s … 24 h.
+  Duration best_copy_wait = minutes(30);
   std::uint32_t history = 200;  // closed decisions kept in etcd. 10 … 1000
   // For tests: the waits before first aid and before a repair are so many times shorter. 1 … 10
   std::uint32_t repair_speedup = 1;

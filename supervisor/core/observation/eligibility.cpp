@@ -8,8 +8,7 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-// If a link is cut, both ends have said so by then. A primary must know its standing before its 30
-// s without a standby are over.
+// If a link is cut, both ends have said so by then.
 constexpr Duration kBlameLasts = seconds(8);
 constexpr Duration kOthersAreHeardWithin = seconds(3);
 constexpr Duration kBlameCostsRolesAfter = minutes(2);
@@ -131,14 +130,18 @@ void Eligibility::list_unreached(const Now& now, const Observation& observed) {
 }
 
 // If two nodes cannot reach each other, their link is cut, and that says nothing about either.
+// The only voter has its learner as a witness.
 bool Eligibility::most_voters_blame(const Observation& observed) const {
   if (!observed.view.has_list())
     return false;
   std::size_t witnesses = 0;
   std::size_t blaming = 0;
+  const bool is_only_voter =
+      observed.view.electorate().voters.size() == 1 && observed.votes(observed.self());
   for (const etcd::Member& member : observed.view.list().members) {
+    const bool is_witness = !member.learner || is_only_voter;
     const gossip::MemberView* voter =
-        member.learner ? nullptr : observed.heard(observed.node_of(member.id));
+        is_witness ? observed.heard(observed.node_of(member.id)) : nullptr;
     if (voter == nullptr || gossip::is_gone(voter->state))
       continue;
     const bool blames =

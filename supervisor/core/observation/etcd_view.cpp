@@ -241,6 +241,7 @@ void EtcdView::took_decision(const Now& now, const etcd::RangeResult& range) {
   const Epoch before = std::exchange(record_revision_, Epoch{});
   const std::optional<record::Record> record_before = std::exchange(record_, std::nullopt);
   remover_.reset();
+  losses_.clear();
   remover_revision_ = 0;
   decision_as_of_ = decision_asked_;
   decision_revision_ = range.header.revision;
@@ -251,6 +252,8 @@ void EtcdView::took_decision(const Now& now, const etcd::RangeResult& range) {
       referendum = &kv;
     if (kv.key == record::replaced_key(app_))
       replaced_ = record::replaced_from_json(kv.value);
+    if (kv.key.starts_with(record::losses_prefix(app_)))
+      losses_[kv.key] = record::loss_from_json(kv.value);
     if (kv.key == record::record_key(app_)) {
       record_revision_ = Epoch{static_cast<std::uint64_t>(kv.mod_revision)};
       if (record_before && record_revision_ == before) {

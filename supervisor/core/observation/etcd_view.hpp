@@ -10,6 +10,7 @@
 
 #include "gossip/verdict/tally.hpp"
 #include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/record/loss.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/record.hpp"
 
@@ -107,6 +108,12 @@ class EtcdView {
   // Key of the oldest closed decision, if the next close must delete it. Empty: there is room.
   const std::string& history_overflow() const { return history_overflow_; }
   const record::ReplacedPrimary& replaced() const { return replaced_; }  // without a name: none yet
+  const std::map<std::string, record::Loss>& losses() const { return losses_; }  // by their keys
+  // True if this node's etcd has all that the voters had at the reading before.
+  bool own_has_caught_up(const Now& now) const {
+    return own_has_leader(now) && keys_are_current(now) &&
+           own_->header.revision >= revision_read_ && revision_read_ > 0;
+  }
   // A malformed key, or answers of another cluster.
   const std::string& problem() const { return problem_; }
 
@@ -173,6 +180,7 @@ class EtcdView {
   std::vector<record::Record> history_;
   std::string history_overflow_;
   record::ReplacedPrimary replaced_;
+  std::map<std::string, record::Loss> losses_;
   std::string problem_;
 };
 

@@ -57,6 +57,16 @@ bool Observation::another_is_primary() const {
   });
 }
 
+bool Observation::cluster_has_primary() const {
+  const auto leads = [this](const auto& other) {
+    const gossip::NodeInfo& info = other.second.info;
+    const bool is_foreign = info.cluster && state.cluster() && info.cluster != state.cluster();
+    return alive(other.first) && !is_foreign &&
+           info.postgres_role == to_text(PostgresRole::kPrimary);
+  };
+  return postgres.role == PostgresRole::kPrimary || std::ranges::any_of(gossip.members(), leads);
+}
+
 bool Observation::reachable_only_through_etcd(const Now& now, const NodeId& node) const {
   if (alive(node))
     return false;

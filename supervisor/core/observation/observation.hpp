@@ -13,6 +13,7 @@
 #include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/core/interface/standing.hpp"
 #include "supervisor/core/observation/etcd_view.hpp"
+#include "supervisor/core/observation/omissions.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -89,6 +90,9 @@ struct AppPast {
   std::optional<RepositorySeen> repository = {};
   TimePoint looked_at{};  // at the repository
   AppSeen app = {};
+  // The last look that found backups. It outlasts some minutes of looks that fail.
+  std::optional<RepositorySeen> backups = {};
+  TimePoint backups_seen_at{};
 };
 
 struct Observation {
@@ -111,6 +115,7 @@ struct Observation {
   const PostgresSeen& postgres;
   const std::optional<PostgresSettingsChecked>& settings;
   const AppPast& past;
+  const Omissions& omissions;
   // false: the latest answers of the Flux API do not agree on them yet.
   bool instances_are_sure = true;
 
@@ -123,6 +128,8 @@ struct Observation {
   bool alive(const NodeId& node) const;  // alive or only suspected; this node itself: always
   // A node other than this one says that its PostgreSQL is the primary.
   bool another_is_primary() const;
+  // The same for the nodes that are not of another cluster, and for this one.
+  bool cluster_has_primary() const;
   Standing standing(const NodeId& node) const;  // as it announces it
   bool votes(const NodeId& node) const;         // etcd lists it as a voter
   // True if the node's daemon answers, and its etcd has not for a while.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "supervisor/core/observation/attestation.hpp"
+#include "supervisor/core/observation/gone.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -10,6 +11,8 @@ namespace {
 constexpr Duration kAskAllEvery = seconds(10);
 constexpr Duration kAskRefusingEvery = seconds(2);  // daemons whose etcd did not work
 constexpr Duration kAskSilentEvery = seconds(2);    // etcds of silent voters
+constexpr Duration kBetweenLooks = seconds(5);      // at the backup repository
+constexpr Duration kRepositoryIsAway = minutes(10);
 }  // namespace
 
 Observer::Observer(const AgentConfig& config, const Signing& signing, const NodeState& state,
@@ -45,6 +48,7 @@ Observation Observer::observed(const Now& now) const {
           postgres_,
           settings_,
           past_,
+          omissions_,
           instances_are_sure_};
 }
 
@@ -54,6 +58,31 @@ bool Observer::take(const Now& now, const MessageReceived& input, Effects& out) 
   if (const auto* ping = std::get_if<gossip::Ping>(&input.message))
     links_.pinged(now.boot, ping->from);
   return note(now, gossip_.receive(now, input.route, input.message), out);
+}
+
+void Observer::take(const Now& now, const ListingAnswered& input) {
+  listing_.handle(now, input.answer);
+  const auto* good = std::get_if<discovery::Good>(&input.answer);
+  if (good == nullptr)
+    return;
+  const Observation facts = observed(now);
+  const auto is_ours = [&facts](const discovery::Row& row) {
+    return answers_at(facts, row.address);
+  };
+  omissions_.take(now.boot, *good, std::ranges::any_of(good->rows, is_ours));
+}
+
+void Observer::take(const Now& now, const RepositorySeen& input) {
+  past_.repository = input;
+  past_.looked_at = now.boot;
+  repository_due_ = now.boot + kBetweenLooks;
+  if (input.state == RepositorySeen::State::kBackups) {
+    past_.backups = input;
+    past_.backups_seen_at = now.boot;
+  } else if (input.state != RepositorySeen::State::kUnknown ||
+             now.boot - past_.backups_seen_at >= kRepositoryIsAway) {
+    past_.backups.reset();
+  }
 }
 
 // A node that has no cluster yet has nothing to lose by a wrong number. Any other waits until the
@@ -126,6 +155,8 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
       if (!is_expected)
         out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " +
                  changed->why);
+      if (changed->to == gossip::State::kAlive)
+        omissions_.withdraw(observed(now).address_of(changed->id));
       if (gossip::is_gone(changed->to))
         cluster_.liveness.died(changed->id, now.boot);
       if (!gossip::is_gone(changed->to) &&
@@ -267,6 +298,21 @@ void Observer::ask_others(const Now& now, Effects& out) {
     if (auto etcd = facts.etcd_of(voter, node))
       out.ask(SilentVoterStatus{}, std::move(*etcd), etcd::GetStatus{}, seconds(2));
   }
+}
+
+// A primary renews the claim, so what was seen before it says nothing about the next loss.
+void Observer::look_at_repository(const Now& now, bool is_needed, Effects& out) {
+  if (!config_.first_database.has_repository)
+    return;
+  if (!is_needed && observed(now).cluster_has_primary()) {
+    past_.repository.reset();
+    past_.backups.reset();
+    next_look_is_first_ = true;
+  }
+  if (!is_needed || now.boot < repository_due_)
+    return;
+  repository_due_ = kNever;
+  out.push(LookAtRepository{std::exchange(next_look_is_first_, false)});
 }
 
 void Observer::tell_problems(const Now& now, NodeStatus& out) const {

@@ -40,15 +40,14 @@ class Observer {
   void take(const Now& now, const gossip::NodeInfo& announcement, Effects& out) {
     note(now, gossip_.announce(now, announcement), out);
   }
-  void take(const Now& now, const ListingAnswered& input) { listing_.handle(now, input.answer); }
+  void take(const Now& now, const ListingAnswered& input);
+  // An operator says that the node at this address is gone for good.
+  void declare_gone(const std::string& address) { omissions_.declare(address); }
   bool take(const Now& now, const InstancesKnown& input);
   bool take(const HostStatus& input, Effects& out);
   bool take(const PostgresSeen& input) { return std::exchange(postgres_, input) != input; }
   void take(const PostgresSettingsChecked& input, Effects& out);
-  void take(const Now& now, const RepositorySeen& input) {
-    past_.repository = input;
-    past_.looked_at = now.boot;
-  }
+  void take(const Now& now, const RepositorySeen& input);
   bool take(const AppSeen& input) { return std::exchange(past_.app, input) != input; }
   void take(const StopRequested&) { stopping_ = true; }
   // An answer to this node's own reading of etcd.
@@ -66,6 +65,9 @@ class Observer {
   // Asks the live daemons for a signed status of their etcd, and the etcds of silent voters for an
   // answer.
   void ask_others(const Now& now, Effects& out);
+
+  // `is_needed`: a decision waits for what the backup repository holds.
+  void look_at_repository(const Now& now, bool is_needed, Effects& out);
 
   // When look() is due, and when gossip is.
   TimePoint next_look() const { return cluster_.view.next_deadline(); }
@@ -119,6 +121,9 @@ class Observer {
   PostgresSeen postgres_;
   std::optional<PostgresSettingsChecked> settings_;
   AppPast past_;
+  Omissions omissions_;
+  TimePoint repository_due_{};  // kNever: a look is under way
+  bool next_look_is_first_ = state_.has_met_database;
   bool stopping_ = false;
   DuplicateIds duplicate_ids_;
   gossip::AsymmetricLinks links_;

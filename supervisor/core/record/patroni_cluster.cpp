@@ -109,6 +109,7 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
     leader_revision = revision;
   } else if (name == "initialize") {
     database_revision = revision;
+    is_being_made = value.empty();
   } else if (name == "status") {
     status = value;
   } else if (name == "sync" || name == "config" || name.substr(0, kMembers.size()) == kMembers) {
@@ -138,6 +139,10 @@ bool PatroniCluster::is_in_reserve(const std::string& name) const {
       std::ranges::binary_search(standbys, name))
     return false;
   return member->second.standing != kNoVoteTag || standbys.size() >= 2;
+}
+
+bool PatroniCluster::awaits_restore() const {
+  return sync_primary == kLostPrimary && standbys == std::vector<std::string>{kBackups};
 }
 
 std::vector<std::string> PatroniCluster::slot_holders() const {

@@ -53,11 +53,13 @@ struct PatroniCluster {
   std::int64_t config_revision = 0;
   std::map<std::string, Member> members;
   std::int64_t database_revision = 0;  // of the key `initialize`
+  bool is_being_made = false;          // that key is empty: a node creates or restores the database
   bool operator==(const PatroniCluster&) const = default;
 
   // True if the primary has better standbys, so that this one may stream without confirming
   // commits.
   bool is_in_reserve(const std::string& name) const;
+  bool awaits_restore() const;
   // The nodes for which Patroni keeps replication slots, also while they are away.
   std::vector<std::string> slot_holders() const;
 
@@ -100,6 +102,8 @@ std::string with_absent(const std::string& sync, const std::vector<std::string>&
 // The value of /sync with which a new primary needs the votes of all these nodes. Its leader would
 // need none, so that is no real node.
 constexpr const char* kLostPrimary = "lost-primary";
+// As the only node in that value, it lets no copy win, because the backups are to be restored.
+constexpr const char* kBackups = "backups";
 std::string unanimous_sync(const std::vector<std::string>& nodes);
 // The value of /sync in which each commit waits for this one standby, or for none if the name is
 // empty.

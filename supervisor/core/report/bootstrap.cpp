@@ -2,6 +2,7 @@
 
 #include "base/check.hpp"
 #include "supervisor/core/report/first_database.hpp"
+#include "supervisor/core/report/survival.hpp"
 
 namespace fluxpg::report {
 
@@ -84,6 +85,7 @@ struct DoubtWords {
     return "another " + whole_seconds(it.left) +
            ", in which older nodes that Flux no longer lists can call";
   }
+  std::string operator()(const doubt::BetterCopyMayReturn& it) const { return awaited(it.wait); }
   std::string operator()(const doubt::IsTwin&) const { return "an address of its own"; }
 };
 

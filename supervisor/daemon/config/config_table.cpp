@@ -125,17 +125,20 @@ void add_postgres(Rows& t) {
                    "tells whether PostgreSQL starts with them"));
   t.push_back(choice(
       "postgres.synchronous", "SYNCHRONOUS", AT(synchronous), "quorum|strict|off",
-      "quorum: a commit waits for a standby, up to 30 s if there is none. strict: without limit. "
+      "quorum: a commit waits for a standby, unless all are gone for good. strict: also then. "
       "off: faster, and a failover can lose commits"));
+  t.push_back(time("rules.standby_wait", "STANDBY_WAIT", AT(rules.standby_wait), 10 * kS,
+                   24 * kHour, "commits wait at most so long for a standby that may return"));
   t.push_back(time("postgres.sick_after", "SICK_AFTER", AT(sick_after), 5 * kS, kHour,
                    "a primary that hangs for so long is replaced"));
   t.push_back(
       time("postgres.check_pages_every", "CHECK_PAGES_EVERY", AT(check_pages_every), 10 * kS,
            24 * 3650 * kHour,
            "the node reads all its tables and indexes once in this time, to find damaged pages"));
-  t.push_back(choice("postgres.recovery", "RECOVERY", AT(recovery), "automatic|manual",
-                     "automatic: a node with every commit replaces a wiped majority. manual: only "
-                     "`fluxpgctl recover` does"));
+  t.push_back(
+      choice("postgres.recovery", "RECOVERY", AT(recovery), "automatic|manual",
+             "automatic: the survivors go on when lost nodes are gone for good. manual: they "
+             "wait for an operator"));
   t.push_back(choice("postgres.failover", "FAILOVER", AT(failover), "verdict|expiry",
                      "verdict: a dead primary is replaced once enough standbys agree. expiry: when "
                      "Patroni's leader key expires"));
@@ -289,6 +292,9 @@ void add_rules(Rows& t) {
   t.push_back(time("rules.primary_rest", "", AT(primary_rest), kS, 10 * kMin, "has no effect"));
   t.push_back(
       number("rules.history", "", AT(rules.history), 10, 1000, "closed decisions kept in etcd"));
+  t.push_back(
+      time("rules.best_copy_wait", "", AT(rules.best_copy_wait), 10 * kS, 24 * kHour,
+           "without a proof, the best copy goes on when the others have been gone so long"));
   t.push_back(number("rules.repair_speedup", "", AT(rules.repair_speedup), 1, 10,
                      "for tests: divides the waits before a repair"));
 }

@@ -63,6 +63,7 @@ Done set_membership_aside(const Settings& settings, const std::string& suffix) {
     next.life = supervisor::life::Unattached{old->cluster()};
     next.peers = old->peers;
     next.clones_postgres = old->clones_postgres;
+    next.must_compare_wal = old->must_compare_wal;
     if (old->left())
       next.leave = old->leave;
   }

@@ -91,7 +91,8 @@ void Probes::look_at_disk(HostStatus& seen) {
   const auto etcd_data = has_etcd_data(context_.settings.etcd_data_dir);
   const auto postgres_data = has_postgres_data(context_.settings.postgres_data_dir);
   seen.etcd_data = etcd_data && *etcd_data;
-  seen.postgres_data = postgres_data && *postgres_data;
+  seen.is_half_rewound = is_half_rewound(context_.settings.postgres_data_dir);
+  seen.postgres_data = postgres_data && *postgres_data && !seen.is_half_rewound;
   seen.unreadable = !etcd_data ? etcd_data.error() : !postgres_data ? postgres_data.error() : "";
   look_aside();
   if (context_.settings.patroni_manage)
@@ -127,6 +128,8 @@ void Probes::look_at_patroni() {
 void Probes::patroni_seen(PostgresSeen seen) {
   if (seen.system_id.empty())
     seen.system_id = postgres_system_id(context_.settings.postgres_data_dir);
+  if (is_half_rewound(context_.settings.postgres_data_dir))
+    seen.system_id.clear();
   if (!seen.system_id.empty())
     seen.predecessor = read_predecessor(context_.settings.postgres_data_dir);
   // PostgreSQL may still run after Patroni was killed.

@@ -59,6 +59,11 @@ Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
   return nothing_there(data_dir, error);
 }
 
+bool is_half_rewound(const std::string& data_dir) {
+  std::error_code error;
+  return fs::file_size(data_dir + "/" FLUXPG_REWIND_MARK, error) == 0;
+}
+
 Aside set_aside(const std::string& data_dir) {
   Aside aside;
   const fs::path path(data_dir);

@@ -15,6 +15,8 @@ namespace fluxpg::daemon {
 // checked, the result is an error, and never "no data".
 Expected<bool, std::string> has_etcd_data(const std::string& data_dir);
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir);
+// True while pg_rewind changes the database, and after it has stopped halfway.
+bool is_half_rewound(const std::string& data_dir);
 // Old data directories named "DATA_DIR.set-aside-…". An operator may delete them.
 struct Aside {
   std::size_t directories = 0;

@@ -77,6 +77,19 @@ supervisor::LeaveState::Stage stage_from(const std::string& text) {
   throw std::invalid_argument("the stage of a leave is unknown");
 }
 
+const char* absence_text(supervisor::Absence absence) {
+  return name_of(absence, {"none", "was-down", "was-unlisted"});
+}
+
+supervisor::Absence absence_from(const std::string& text) {
+  using supervisor::Absence;
+  for (const Absence absence : {Absence::kNone, Absence::kWasDown, Absence::kWasUnlisted}) {
+    if (text == absence_text(absence))
+      return absence;
+  }
+  throw std::invalid_argument("the kind of an absence is unknown");
+}
+
 json to_json(const std::optional<verdict::FoundingPlan>& plan) {
   return plan ? to_json(*plan) : json();
 }
@@ -124,14 +137,17 @@ supervisor::ClusterMemory memory_from(const json& value) {
 }
 
 json to_json(const supervisor::RestoreOrder& order) {
-  return {{"given_up", record::to_json(order.given_up)}, {"token", order.token}};
+  return {{"given_up", record::to_json(order.given_up)},
+          {"token", order.token},
+          {"lacks_proof", order.lacks_proof}};
 }
 
 supervisor::RestoreOrder order_from(const json& value) {
   auto given_up = record::superseded_from_json(value.at("given_up").get<std::string>());
   if (!given_up)
     throw std::invalid_argument("recovery: " + given_up.error());
-  return {std::move(*given_up), value.at("token").get<std::string>()};
+  return {std::move(*given_up), value.at("token").get<std::string>(),
+          value.value("lacks_proof", false)};
 }
 
 json to_json(const life::Unattached& state) {
@@ -248,7 +264,12 @@ std::string state_to_json(const supervisor::NodeState& state) {
                 {"peers", json::array()},
                 {"leave", nullptr},
                 {"clones_postgres", state.clones_postgres},
-                {"has_met_database", state.has_met_database}};
+                {"must_compare_wal", state.must_compare_wal},
+                {"has_met_database", state.has_met_database},
+                {"has_resigned", state.has_resigned},
+                {"absence", absence_text(state.absence)},
+                {"complete_until_ms", state.complete_until_ms},
+                {"has_untold_loss", state.has_untold_loss}};
   for (const supervisor::Peer& peer : state.peers) {
     value["peers"].push_back(
         {{"node", to_text(peer.id)}, {"address", peer.address}, {"gossip_port", peer.gossip_port}});
@@ -320,7 +341,12 @@ Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& tex
     }
     // The first files of format 2 lack these.
     state.clones_postgres = value.value("clones_postgres", false);
+    state.must_compare_wal = value.value("must_compare_wal", false);
     state.has_met_database = value.value("has_met_database", false);
+    state.has_resigned = value.value("has_resigned", false);
+    state.absence = absence_from(value.value("absence", "none"));
+    state.complete_until_ms = value.value("complete_until_ms", std::int64_t{0});
+    state.has_untold_loss = value.value("has_untold_loss", false);
     // A first start with a wrong APP_NAME finds no other node, and its user must be able to correct
     // the name.
     if (has_met_nobody(state))

@@ -65,6 +65,8 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.parameters = run.parameters;
   in.standing = run.standing;
   in.departed = run.departed;
+  in.alone_under = run.alone_under;
+  in.leaves = run.leaves;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);
   in.restores = run.restores;

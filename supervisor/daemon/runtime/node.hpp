@@ -18,15 +18,16 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/inbox.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/postgres/copy_looks.hpp"
 #include "supervisor/daemon/postgres/database_aside.hpp"
 #include "supervisor/daemon/postgres/database_setup.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/patroni_process.hpp"
-#include "supervisor/daemon/postgres/repository_look.hpp"
 #include "supervisor/daemon/postgres/settings_check.hpp"
 #include "supervisor/daemon/postgres/wal_receiver.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/runtime/app_watch.hpp"
+#include "supervisor/daemon/runtime/downtime.hpp"
 #include "supervisor/daemon/runtime/flux_watch.hpp"
 #include "supervisor/daemon/runtime/list_watch.hpp"
 #include "supervisor/daemon/runtime/services.hpp"
@@ -117,7 +118,8 @@ class Node {
   void perform(const supervisor::SaveUpgradeAttempts& save) { services_.perform(save); }
   void perform(const supervisor::AnnounceUpgrade& news) { services_.perform(news); }
   void perform(const supervisor::EndPooledSessions& end) { services_.perform(end); }
-  void perform(const supervisor::LookAtRepository&) { look_at_repository(context_); }
+  void perform(const supervisor::LookAtRepository& look) { look_at_repository(context_, look); }
+  void perform(const supervisor::ReadCopy&) { read_copy(context_); }
   void perform(const supervisor::CompareWal& compare) { services_.perform(compare); }
   void perform(const supervisor::AskForSoundCopy& ask) { services_.perform(ask); }
   void perform(const supervisor::EndQuery& end) { services_.perform(end); }
@@ -151,6 +153,7 @@ class Node {
   std::string weak_secret_;  // one sentence with the advice; empty: no secret is weak
   std::string volume_flaw_;  // why the data would not outlast this container; empty: it would
   AppWatch app_watch_{context_};
+  Downtime downtime_{context_};
   std::optional<supervisor::Agent> agent_;
   std::unique_ptr<net::Transport> transport_;
   std::optional<discovery::Poll> poll_;

@@ -147,6 +147,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.setup = setup_steps(s);
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   config.on_flux_host = !s.flux_node_host_ip.empty();
+  config.was_down_for = downtime_.length();
   config.first_database = {.has_repository = std::filesystem::exists(FLUXPG_BACKUP_SETTINGS),
                            .restores = s.restores,
                            .expected_id = s.expected_system_id,

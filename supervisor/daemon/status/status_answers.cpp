@@ -72,16 +72,19 @@ StatusReply new_database(const NodeStatus& snapshot,
   return {0, "The nodes may now make a new database; `fluxpgctl status` shows how far they are."};
 }
 
+StatusReply give_up(const std::string& address, const std::function<void(OperatorCommand)>& tell) {
+  tell({OperatorCommand::What::kFoundWithout, address});
+  return {0, "This node no longer waits for " + address +
+                 " while that is silent; `fluxpgctl status` shows what else is waited for."};
+}
+
 StatusReply found(const StatusRequest& request, const NodeStatus& snapshot,
                   const std::function<void(OperatorCommand)>& tell) {
   if (request.args == std::vector<std::string>{"--new-database"})
     return new_database(snapshot, tell);
   if (request.args.size() != 1 || !is_ipv4(request.args.front()))
     return usage("found needs `--without` and an IPv4 address, or `--new-database`.");
-  tell({OperatorCommand::What::kFoundWithout, request.args.front()});
-  return {0,
-          "The silence of " + request.args.front() +
-              " no longer prevents a bootstrap; `fluxpgctl status` shows what else is waited for."};
+  return give_up(request.args.front(), tell);
 }
 
 // Without `--app`, shows what is left. With it, passes the command to the agent, which checks
@@ -89,6 +92,8 @@ StatusReply found(const StatusRequest& request, const NodeStatus& snapshot,
 StatusReply recover(const StatusRequest& request, const NodeStatus& snapshot,
                     const std::function<void(OperatorCommand)>& tell,
                     const report::TextOptions& options) {
+  if (request.args.size() == 2 && request.args[0] == "--without" && is_ipv4(request.args[1]))
+    return give_up(request.args[1], tell);
   supervisor::RecoverOrder order;
   for (std::size_t i = 0; i < request.args.size(); ++i) {
     const std::string& word = request.args[i];
@@ -101,7 +106,8 @@ StatusReply recover(const StatusRequest& request, const NodeStatus& snapshot,
     const bool known = word == "--app" || word == "--although-they-may-live";
     if (!known || ++i == request.args.size())
       return usage(
-          "recover knows `--app NAME`, `--although-they-may-live ADDRESS` and `--rejoin`.");
+          "recover knows `--app NAME`, `--although-they-may-live ADDRESS`, and on their own "
+          "`--without ADDRESS` and `--rejoin`.");
     if (word == "--app")
       order.app = request.args[i];
     if (word != "--app")

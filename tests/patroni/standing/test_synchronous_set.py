@@ -62,30 +62,12 @@ class SynchronousSet(unittest.TestCase):
             settle(primary, loop)
             self.assertEqual(primary.key.voters, ["a", "b"])
 
-    def test_unreachable_primary_commits_alone_only_without_a_better_node(self):
-        primary, loop = calm_primary(1, a="surplus")
-        tag(primary, primary="unreachable")
-        primary.streaming.clear()
-        settle(primary, loop)
-        self.assertEqual(primary.setting, "ANY 1 (a)")
-        tag(primary, a="unreachable")
-        loop()
-        self.assertEqual(primary.setting, "")
-
     def test_set_and_count_shrink_at_once(self):
         primary, _ = calm_primary(2, a=None, b=None, c=None, d=None)
         primary.required = 1
         tag(primary, c="surplus", d="surplus")
         settle(primary, patroni_of(primary))
         self.assertEqual((primary.setting, primary.key.voters, primary.key.quorum), ("ANY 1 (a,b)", ["a", "b"], 1))
-
-    def test_unreachable_primary_that_nobody_replaces_commits_alone(self):
-        primary, loop = calm_primary(1, a=None)
-        tag(primary, primary="unreachable")
-        primary.streaming.clear()
-        for _ in range(3):
-            settle(primary, loop)
-        self.assertEqual(primary.setting, "")
 
     def test_random_standings_lose_no_commit(self):
         for seed in range(100):

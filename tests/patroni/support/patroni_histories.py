@@ -29,6 +29,7 @@ class Primary:
         self.tags = {name: {} for name in [self.name, *self.standbys]}
         self.flushed = dict.fromkeys(self.standbys, 0)
         self.written = self.acknowledged = 0
+        self.patroni_yml = {}
         self.setting = ""  # synchronous_standby_names
         self.key = SyncState.from_node(1, {"leader": self.name, "sync_standby": None, "quorum": 0})
         self.config = Fake(set_synchronous_standby_names=self.set_names)
@@ -92,7 +93,7 @@ class Primary:
 def patroni_of(primary, **config):
     """Returns a function that runs one loop of the primary's Patroni."""
     global_config.update(None, {"synchronous_mode": "quorum", "synchronous_node_count": primary.required, **config})
-    node = ha.Ha(Mock(dcs=primary, tags=primary.tags[primary.name]))
+    node = ha.Ha(Mock(dcs=primary, tags=primary.tags[primary.name], config=primary.patroni_yml))
     node.state_handler = Fake(name=primary.name, sync_handler=sync.SyncHandler(primary), reset_cluster_info_state=primary.query)
     node._maybe_enable_synchronous_mode = lambda: primary.key
     members = [Member(1, name, None, {"state": "running", "role": "replica", "tags": primary.tags[name]}) for name in primary.standbys]

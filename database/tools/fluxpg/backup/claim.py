@@ -35,6 +35,8 @@ class Claim(NamedTuple):
     first_timelines: Mapping[str, int] = {}
     # See eras.py. Release 0.4.0 drops them.
     eras: tuple[Era, ...] = ()
+    # The name of the node that has renewed it last.
+    by: str = ""
 
 
 # The keys of the fields in the repository, where they differ.

@@ -4,6 +4,7 @@ import math
 import threading
 import time
 
+from ..common import cluster
 from ..common.report import Condition
 from ..common.wal import history_name, parse_history
 from . import claim, eras, notes, origin, outside, pgbackrest, postgres, store, wal_queue, writer
@@ -56,7 +57,7 @@ def _prolong(found: Claim) -> None:
     now = time.time()
     if origin.is_upgrading():
         found = found._replace(eras=eras.followed_by(writer.eras_of(found), Era(math.ceil(now), eras.UPGRADING)))
-    writer.write_claim(found._replace(at=now))
+    writer.write_claim(found._replace(at=now, by=cluster.patroni().get("name", "")))
 
 
 def _own_restore_point(own: Settings) -> str:

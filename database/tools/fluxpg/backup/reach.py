@@ -1,4 +1,5 @@
 """Tells before any long work whether a moment can be restored, and from which stanza."""
+import contextlib
 import json
 import math
 import os
@@ -7,19 +8,21 @@ import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..common import majors
+from ..common import cluster, majors
 from ..common.text import some, utc
+from ..common.wal import CopyEnd
 from . import eras, store, writer
-from .claim import Claim, time_left
+from .claim import Claim, is_silent_long_enough, time_left
 from .eras import Era
-from .errors import Failed, Superseded
+from .errors import Failed, Superseded, Unavailable
 from .inventory import Inventory
 from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
-from .settings import AS_OF, CONF, SOURCE, Settings
+from .settings import AS_OF, CONF, DATA, HOME, SOURCE, Settings
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
+END = HOME / "backup-end"  # of `backup look`
 
 
 class Source(NamedTuple):
@@ -109,11 +112,40 @@ def _require_writable(folder: Path) -> None:
                      "postgres, whose id is 999, read and write that folder")
 
 
+def _is_own(claim: Claim | None) -> bool:
+    """A primary that has lost its majority renews the claim for a while. That says nothing about other nodes."""
+    return claim is not None and claim.by == cluster.patroni().get("name") and (DATA / "PG_VERSION").exists()
+
+
+def _end(own: Settings, sign: str) -> dict[str, int]:
+    """It is read once for each state of the repository, because that lists all WAL."""
+    with contextlib.suppress(OSError, ValueError):
+        if (known := json.loads(END.read_text()))["sign"] == sign:
+            return dict(known["end"])
+    try:
+        source = find(own, CONF)
+        end = store.end_of(source.stanza, source.way)._asdict()
+    except Unavailable:
+        raise
+    except Failed:  # a restore tells what is wrong
+        end = CopyEnd()._asdict()
+    with contextlib.suppress(OSError):
+        END.write_text(json.dumps({"sign": sign, "end": end}))
+    return end
+
+
+def _backups(own: Settings) -> dict[str, Any]:
+    before = writer.kept_watch(writer.WATCH_BEFORE_RESTORE)
+    found = writer.look(before)
+    watch = before.after("own", found.looked) if _is_own(writer.read_claim()) else found
+    writer.keep_watch(watch, writer.WATCH_BEFORE_RESTORE)
+    said = {"holds": "backups", "claim_was_renewed": watch.seen, "claim_lasts": math.ceil(time_left(watch))}
+    return {**said, "end": _end(own, found.sign)} if is_silent_long_enough(watch) else said
+
+
 def _contents(own: Settings) -> dict[str, Any]:
     if any(store.backups_in(Stanza(CONF, name)) for name in store.stanzas(CONF)):
-        watch = writer.look(writer.kept_watch(writer.WATCH_BEFORE_RESTORE))
-        writer.keep_watch(watch, writer.WATCH_BEFORE_RESTORE)
-        return {"holds": "backups", "claim_was_renewed": watch.seen, "claim_lasts": math.ceil(time_left(watch))}
+        return _backups(own)
     if store.has_only_deleted_files(CONF):
         return {"holds": "traces", "why": _why_empty(own, CONF)}
     if not store.is_provably_empty(CONF):
@@ -123,6 +155,8 @@ def _contents(own: Settings) -> dict[str, Any]:
     return {"holds": "nothing"}
 
 
-def look(own: Settings) -> None:
-    """Tells fluxpgd what the repository holds, while no node has a database. fluxpgd decides what follows from that."""
+def look(own: Settings, is_first: bool = False) -> None:
+    """Tells fluxpgd what the repository holds, while there is no primary. fluxpgd decides what follows from that."""
+    if is_first:
+        writer.WATCH_BEFORE_RESTORE.unlink(missing_ok=True)
     print(json.dumps(_contents(own)))

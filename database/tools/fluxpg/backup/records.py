@@ -37,17 +37,20 @@ def parse(dump: str, timeline: int) -> Records:
     return found
 
 
-def read(programs: Path, segment: Segment, compressed: bytes) -> Records:
-    """A damaged segment has no records."""
+def dump(programs: Path, segment: Segment, compressed: bytes) -> str:
+    """What pg_waldump says. A damaged segment has no records."""
     # pgBackRest unpacks WAL only into a data directory, and there is none before a restore. This is the library that it uses.
     unpack = ctypes.CDLL("libzstd.so.1").ZSTD_decompress
     unpack.argtypes, unpack.restype = [ctypes.c_char_p, ctypes.c_size_t] * 2, ctypes.c_size_t
     content = ctypes.create_string_buffer(SEGMENT_SIZE)
     if unpack(content, SEGMENT_SIZE, compressed, len(compressed)) != SEGMENT_SIZE:
-        return Records({}, {})
+        return ""
     with tempfile.TemporaryDirectory() as scratch:
         file = Path(scratch, str(segment))
         file.write_bytes(content.raw)
-        dump = subprocess.run([f"{programs}/pg_waldump", "--rmgr=XLOG", "--rmgr=Transaction", str(file)], env={"TZ": "UTC"},
-                              capture_output=True, text=True, errors="replace")
-    return parse(dump.stdout, segment.timeline)
+        return subprocess.run([f"{programs}/pg_waldump", "--rmgr=XLOG", "--rmgr=Transaction", str(file)], env={"TZ": "UTC"},
+                              capture_output=True, text=True, errors="replace").stdout
+
+
+def read(programs: Path, segment: Segment, compressed: bytes) -> Records:
+    return parse(dump(programs, segment, compressed), segment.timeline)

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..common import majors
 from ..common.text import utc
-from ..common.wal import SEGMENT_NAME, Fork, Lineage, Segment, parse_history, parse_lsn
+from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, CopyEnd, Fork, Lineage, Segment, last_commit_in, parse_history, parse_lsn
 from . import eras, pgbackrest, records
 from .errors import Failed, Unavailable, Undecodable
 from .inventory import Backup, Inventory, Life
@@ -187,6 +187,18 @@ def last_commit_of(stanza: Stanza, way: Plan) -> float:
     major = pgbackrest.major(info)
     files = _segment_files(_paths(stanza, pgbackrest.archive_path(info), "--recurse"))
     return max(_last_time(major, stanza, files, [segment for segment in way.segments if segment in files]), way.backup.stopped)
+
+
+def end_of(stanza: Stanza, way: Plan) -> CopyEnd:
+    """At the last commit, because a copy that has this is as good. Without one in the last segments, at their beginning."""
+    info = pgbackrest.info(stanza)
+    programs = majors.programs(pgbackrest.major(info))
+    files = _segment_files(_paths(stanza, pgbackrest.archive_path(info), "--recurse"))
+    searched = [segment for segment in way.segments if segment in files][-SEARCH:]
+    for segment in reversed(searched):
+        if commit := last_commit_in(records.dump(programs, segment, _get(stanza, files[segment])), segment.timeline):
+            return commit
+    return CopyEnd(searched[0].timeline, searched[0].number * SEGMENT_SIZE, int(way.backup.stopped * 1000)) if searched else CopyEnd()
 
 
 def empty(stanza: Stanza) -> None:

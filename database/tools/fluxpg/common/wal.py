@@ -1,4 +1,5 @@
 """Segments and timelines of PostgreSQL's WAL. No I/O."""
+import datetime
 import re
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -24,6 +25,22 @@ class Fork(NamedTuple):
     parent: int
     lsn: int
     reason: str = "no recovery target specified"
+
+
+class CopyEnd(NamedTuple):
+    """How far a copy of the database reaches, as fluxpgd compares it."""
+    timeline: int = 0  # 0: there is no copy
+    lsn: int = 0
+    last_commit_ms: int = 0  # the copy has all commits before that unix time
+
+
+def last_commit_in(dump: str, timeline: int) -> CopyEnd | None:
+    """`dump` is the output of pg_waldump with TZ=UTC."""
+    found = re.findall(r"lsn: (\S+), prev \S+ desc: COMMIT(?:_PREPARED \d+:)? (\d{4}-\d\d-\d\d [\d:.]+) UTC", dump)
+    if not found:
+        return None
+    lsn, time = found[-1]
+    return CopyEnd(timeline, parse_lsn(lsn), int(datetime.datetime.fromisoformat(time + "+00:00").timestamp() * 1000))
 
 
 def parse_lsn(text: str) -> int:

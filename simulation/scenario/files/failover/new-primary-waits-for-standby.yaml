@@ -1,13 +1,13 @@
-# The only standby cannot reach the new primary. Commits wait for 30 s, and then go on.
+# The only standby cannot reach the new primary. Commits wait until it can.
 runs: [sim]
 replication: true
-lasts: 70s
+lasts: 4m
 let: {old: primary, a: other, b: other}
 faults:
-  - {at: 2s, fault: postgres-cut-off, on: b}
+  - {at: 2s, fault: postgres-cut-off, on: b, for: 3m}
   - {at: 5s, fault: host-vanishes, on: old}
 expect:
-  - {from: 35s, within: 35s, that: {primary: a}}
+  - {from: 3m, within: 30s, that: {primary: a}}
 never:
-  - {until: 35s, that: {primary: a}}
+  - {until: 3m, that: {primary: a}}
 kills: [goes-on-alone-at-once]

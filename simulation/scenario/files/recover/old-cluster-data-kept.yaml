@@ -2,7 +2,7 @@
 # stays stopped. The original updater deleted the data here.
 runs: [sim]
 lasts: 50m
-tolerates: [one-cluster, recorded-change]
+tolerates: [one-database, recorded-change]
 faults:
   - {at: 10s, fault: host-vanishes, on: node-0, for: 30m}
   - {at: 10s, fault: row-removed, on: node-0, for: 30m}
@@ -10,8 +10,7 @@ faults:
   - {at: 20m, fault: new-database, on: node-1}
 expect:
   - {from: 11s, within: 25m, that: {clusters: 2}}
-  - {from: 35m, within: 5m, that: {says: {on: node-0, text: "stay down here"}}}
+  - {from: 35m, within: 5m, that: {says: {on: node-0, text: "stays down here"}}}
   - {from: 49m, within: 30s, that: [{keeps_its_data: node-0}, {not: {runs_postgres: node-0}}]}
 never:
   - that: {not: {keeps_its_data: node-0}}
-kills: [starts-beside-a-serving-cluster]

@@ -10,4 +10,4 @@ faults:
   - {at: 60s, fault: recover, on: a, to: [old, b]}
 expect:
   - {from: 4m, within: 30s, that: [{primary: a}, {voters: 3}]}
-kills: [deletes-own-commits, rewinds-own-commits]
+kills: [deletes-own-commits]

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
+#include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/observation/database_choice.hpp"
 
 namespace fluxpg::supervisor {
@@ -159,6 +160,19 @@ std::optional<Doubt> doubt_about_calls(const Now& now, const Observation& observ
   return std::nullopt;
 }
 
+// ---- Is the furthest copy the last one? ----
+
+// This node has outlived all voters of its cluster, and its copy may lack commits that they had.
+std::optional<Doubt> doubt_about_own_copy(const Now& now, const Observation& observed) {
+  const std::vector<NamedNode> lost = lost_holders(now, observed);
+  if (lost.empty())
+    return std::nullopt;
+  std::optional<SurvivalWait> wait = wait_for_lost_nodes(now, observed, lost, observed.started);
+  if (!wait)
+    wait = wait_for_claim(now, observed);
+  return wait ? std::optional<Doubt>(doubt::BetterCopyMayReturn{*wait}) : std::nullopt;
+}
+
 }  // namespace
 
 Candidates bootstrap_candidates(const Observation& observed, const Excluded& without) {
@@ -233,6 +247,8 @@ std::vector<Doubt> bootstrap_doubts(const Now& now, const Observation& observed,
     if (auto found = doubt_about_calls(now, observed, candidates))
       doubts.push_back(std::move(*found));
   }
+  if (auto found = doubt_about_own_copy(now, observed))
+    doubts.push_back(std::move(*found));
   if (founders_lack_database(now, observed, without)) {
     const DatabaseChoice choice = choose_database(now, observed);
     if (const auto* wait = std::get_if<DatabaseWait>(&choice))

@@ -71,6 +71,7 @@ struct PlanInput {
   std::vector<MemberFacts> voters;  // in the order of etcd's list
   std::vector<MemberFacts> learners;
   std::vector<NewcomerFacts> newcomers;    // the best first
+  std::vector<NewcomerFacts> unreachable;  // newcomers that get only the last seat
   std::uint32_t instances = 0;             // how many nodes there should be; 0: unknown
   std::uint32_t unreplaced_evictions = 0;  // evicted voters that no promotion has made up for
   bool paused = false;                     // an operator has paused evictions or Patroni

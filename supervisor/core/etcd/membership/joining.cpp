@@ -124,6 +124,11 @@ std::optional<DueChange> plan_join(const PlanInput& input, const MembershipSetti
       return addition(newcomer, cause::Joins{seat_count(input, rules)});
     return addition(newcomer, cause::KeepsSecondCopy{});
   }
+  for (const NewcomerFacts& newcomer : input.unreachable) {
+    if (has_seat_for(newcomer.standing, newcomer.has_database, input, rules) &&
+        !hold_on_join(newcomer, input))
+      return addition(newcomer, cause::Joins{seat_count(input, rules)});
+  }
   return std::nullopt;
 }
 

@@ -81,7 +81,10 @@ void ChangeExecutor::ask_subject(const Context& context, const record::Record& r
   const bool evicts = record.change.removes_voter() && !record.change.is_voluntary();
   const bool promotes = record.change.kind == record::Kind::kPromote;
   const auto etcd = context.observed.etcd_of(record.change.member, record.change.node);
-  if (!(evicts || promotes) || !etcd)
+  const gossip::NodeInfo* subject = context.observed.info(record.change.node);
+  const bool daemon_vouches =
+      promotes && subject != nullptr && subject->condition && subject->condition->etcd_follows;
+  if (!(evicts || promotes) || !etcd || daemon_vouches)
     return read_back(context);
   step_ = Step::kStatus;
   context.out.ask(step_, *etcd, etcd::GetStatus{}, context.observed.config.rules.evidence_wait);

@@ -127,19 +127,24 @@ PlanInput gather(const Now& now, const Observation& observed, const LearnerProgr
     const gossip::MemberView* heard = observed.heard(facts.node);
     const bool answers =
         heard != nullptr && now.boot - std::max(heard->last_answer, heard->last_ping) <= seconds(2);
-    facts.in_sync = answers && !member.name.empty() && learner.has_caught_up(now, member.id);
+    // Nobody can ask the etcd of an unreachable node, so its daemon has to tell.
+    const bool says_so = answers && heard->info.condition && heard->info.condition->etcd_follows;
+    facts.in_sync =
+        answers && !member.name.empty() && (says_so || learner.has_caught_up(now, member.id));
     facts.stuck_for = learner.stuck_for(now, member.id);
     input.learners.push_back(std::move(facts));
   }
   const auto is_seated = [&seated](const NodeId& id) { return contains(seated, id); };
   for (const auto& [id, member] : observed.gossip.members()) {
-    if (member.state != State::kAlive || member.info.member || member.info.leaving ||
-        member.info.stopping || is_seated(id))
+    if (!observed.alive(id) || member.info.member || member.info.leaving || member.info.stopping ||
+        is_seated(id))
       continue;
+    if (standing_of(member.info) == Standing::kUnreachable)
+      input.unreachable.push_back(newcomer_facts(now, observed, member.info, member.since));
     // A twin or an unreachable node needs a moment to learn its standing. But it never answers a
     // ping.
     const bool was_reached = std::max(member.last_answer, member.last_indirect) != TimePoint{};
-    if (!was_reached)
+    if (!was_reached || member.state != State::kAlive)
       continue;
     input.newcomers.push_back(newcomer_facts(now, observed, member.info, member.since));
   }

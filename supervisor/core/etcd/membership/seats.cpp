@@ -18,12 +18,13 @@ bool can_succeed(Standing standing, bool has_database) {
   return standing == Standing::kEligible && has_database;
 }
 
-bool successor_waits(const PlanInput& input) {
-  const auto learner_can = [](const MemberFacts& each) {
-    return each.alive && can_succeed(each.standing, each.has_database);
+// An empty seat needs no database.
+bool successor_waits(const PlanInput& input, bool has_empty_seat) {
+  const auto learner_can = [&](const MemberFacts& each) {
+    return each.alive && can_succeed(each.standing, each.has_database || has_empty_seat);
   };
-  const auto newcomer_can = [](const NewcomerFacts& each) {
-    return may_join(each) && can_succeed(each.standing, each.has_database);
+  const auto newcomer_can = [&](const NewcomerFacts& each) {
+    return may_join(each) && can_succeed(each.standing, each.has_database || has_empty_seat);
   };
   return std::ranges::any_of(input.learners, learner_can) ||
          std::ranges::any_of(input.newcomers, newcomer_can);
@@ -57,7 +58,8 @@ std::optional<cause::StepsDown::Why> reason_to_step_down(const MemberFacts& vote
   if (!has_better)
     return std::nullopt;
   // etcd adds no member while it cannot reach a voter, so here the seat is freed first.
-  if (voter.standing == Standing::kUnreachable && successor_waits(input))
+  if (voter.standing == Standing::kUnreachable &&
+      successor_waits(input, voters < seats(input, rules)))
     return Why::kSuccessorWaits;
   // Two voters stop when either is lost, and this one is about to be.
   if (voters == 2 && candidates_for_seats(input) == 0)
@@ -106,19 +108,26 @@ bool has_seat_for(Standing standing, bool has_database, const PlanInput& input,
                   const MembershipSettings& rules) {
   const std::size_t voters = input.voters.size();
   const std::size_t wanted = seats(input, rules);
-  if (standing >= Standing::kUnreachable)
-    return false;
+  // Two voters survive no failure, so an unreachable third one is better than none. But etcd adds
+  // no member beside it, so it gets only the last seat.
+  if (standing >= Standing::kUnreachable) {
+    return standing == Standing::kUnreachable && voters + 1 == wanted &&
+           std::ranges::none_of(input.newcomers, may_join);
+  }
   // A surplus node is better than an empty seat. But as the second of two voters, it would take the
   // majority with it.
   if (voters < wanted)
     return standing == Standing::kEligible || voters > 1 || candidates_for_seats(input) > 1;
   // The successor of a surplus voter gets its vote first, so that the cluster survives a failure in
-  // between.
+  // between. So does that of the only voter, whose seat cannot be freed first.
   const bool could_step_down = !input.paused && !input.has_older_release;
   const bool has_surplus_voter =
       std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
+  const bool only_voter_is_unreachable =
+      voters == 1 && input.voters.front().standing == Standing::kUnreachable;
   const bool is_full = input.instances != 0 && voters == wanted;
-  return is_full && has_surplus_voter && could_step_down && can_succeed(standing, has_database);
+  return is_full && (has_surplus_voter || only_voter_is_unreachable) && could_step_down &&
+         can_succeed(standing, has_database);
 }
 
 std::optional<DueStepDown> due_step_down(const PlanInput& input, const MembershipSettings& rules) {

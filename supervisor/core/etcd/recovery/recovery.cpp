@@ -2,15 +2,18 @@
 
 #include <utility>
 
-#include "supervisor/core/etcd/recovery/certainty.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
+#include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
+#include "supervisor/core/report/survival.hpp"
 
 namespace fluxpg::supervisor {
 
 namespace {
 constexpr Duration kLeaderless = seconds(12);
 constexpr Duration kSaveEvery = seconds(1);
+constexpr Duration kRecoverAgain = minutes(5);  // after a failure
+constexpr std::int64_t kSameTimeMs = 5000;
 }  // namespace
 
 void Recovery::recover(const Now& now, const Observation& observed, const RecoverOrder& order,
@@ -25,14 +28,59 @@ void Recovery::recover(const Now& now, const Observation& observed, const Recove
     out.warn("an operator's `recover`: " + refused_);
 }
 
-std::string Recovery::own_doubt(const Now& now, const Observation& observed) const {
-  return doubt_about_loss(now, observed,
-                          {survivors_.situation(now, observed), survivors_.keys(now, observed),
-                           witness_.saw_majority_end()});
+void Recovery::survive(const Now& now, const Observation& observed, Effects& out) {
+  lost_at_ = std::min(lost_at_, now.boot);
+  survivors_.tick(now, observed, out);
+  const EtcdCopy copy = survivors_.situation(now, observed).survivors.front().copy;
+  const auto keys = survivors_.keys(now, observed);
+  const Proof proof =
+      keys && copy != EtcdCopy::kNone ? proof_of(now, observed, witness_, *keys) : Proof::kNone;
+  etcd_rank_ = proof == Proof::kNone ? static_cast<std::uint32_t>(copy) : kRankWithProof;
+  if (!observed.config.runs_patroni || observed.state.restore_order() != nullptr ||
+      observed.state.absence != Absence::kNone || now.boot < tries_again_at_)
+    return;
+
+  const Survival survival = judge_survival(now, observed, proof, lost_at_);
+  if (const auto* wait = std::get_if<SurvivalWait>(&survival)) {
+    wait_ = *wait;
+  } else if (std::holds_alternative<GivesUpCluster>(survival)) {
+    rejoin_.give_up_cluster(out);
+  } else if (observed.state.is<life::Member>()) {
+    tries_again_at_ = now.boot + kRecoverAgain;
+    restore_.begin_unasked(now, observed, std::get<Recovers>(survival).lacks_proof, out);
+  }
+}
+
+// Each change raises this node's incarnation, so the time must not follow the clocks' jitter.
+void Recovery::note_remains(const Now& now, const Observation& observed) {
+  const std::int64_t told = announced_ ? announced_->goes_on_at_ms : 0;
+  announced_ = remains_.remains(observed);
+  if (!announced_)
+    return;
+  announced_->etcd_rank = etcd_rank_;
+  if (lost_at_ != kNever && observed.view.own())
+    announced_->etcd_revision = observed.view.own()->header.revision;
+  if (!wait_)
+    return;
+  if (const auto* node = std::get_if<survival_wait::NodeMayReturn>(&*wait_))
+    announced_->awaited = node->name;
+  if (const auto* timed = std::get_if<survival_wait::LongWait>(&*wait_)) {
+    const std::int64_t due = unix_ms(now.wall + timed->left);
+    announced_->goes_on_at_ms = std::abs(due - told) < kSameTimeMs ? told : due;
+  }
 }
 
 void Recovery::remember_voters(const Now& now, const Observation& observed, Effects& out) {
   witness_.tick(now, observed);
+  if (observed.host_known) {
+    successor_.tick(now, observed, out);
+    remains_.tick(now, observed, witness_.in_touch_at(), out);
+  }
+  if (!observed.state.cluster()) {
+    lost_at_ = kNever;
+    wait_.reset();
+    note_remains(now, observed);
+  }
   const bool another_record = saved_for_ != observed.view.record_revision();
   if ((now.boot < saved_at_ + kSaveEvery && !another_record) || !observed.state.cluster())
     return;
@@ -40,13 +88,16 @@ void Recovery::remember_voters(const Now& now, const Observation& observed, Effe
   saved_for_ = observed.view.record_revision();
   // With a leader there may be ballots. Then each voter must find out by itself whether the member
   // lives.
+  wait_.reset();
   if (!follows_leader(now, observed) && majority_is_lost(now, observed)) {
-    survivors_.tick(now, observed, out);
-    if (observed.state.is<life::Member>() && own_doubt(now, observed).empty()) {
-      witness_ = {};  // if the restore fails, an operator looks at it
-      restore_.begin_unasked(now, observed, out);
-    }
+    survive(now, observed, out);
+  } else {
+    lost_at_ = kNever;
+    etcd_rank_ = 0;
   }
+  if (follows_leader(now, observed))
+    tries_again_at_ = {};
+  note_remains(now, observed);
   auto voters = voters_to_remember(now, observed);
   auto learners = learners_to_remember(now, observed);
   if (!voters || (*voters == observed.state.voters() && learners == observed.state.learners()))
@@ -91,11 +142,42 @@ void Recovery::describe_loss(const Now& now, const Observation& observed, NodeSt
                  (voter.listed == discovery::Presence::kUnknown ? "listing unknown"
                                                                 : to_text(voter.listed))});
   }
-  if (observed.state.is<life::Member>() && observed.config.runs_patroni)
-    out.add({"recovery-needs-operator", "", own_doubt(now, observed)});
+  describe_wait(now, observed, out);
+}
+
+// A node without data of the lost cluster repeats what a survivor announces.
+void Recovery::describe_wait(const Now& now, const Observation& observed, NodeStatus& out) const {
+  if (wait_ && needs_operator(*wait_))
+    return out.add(
+        {"recovery-needs-operator", "", "the recovery waits for " + report::awaited(*wait_)});
+  std::string awaited = wait_ ? report::awaited(*wait_, now.wall) : "";
+  bool has_proof = false;
+  for (const gossip::NodeInfo* node : nodes_at_hand(observed)) {
+    const gossip::Remains said = node->remains.value_or(gossip::Remains{});
+    has_proof = has_proof || said.etcd_rank == kRankWithProof;
+    if (awaited.empty() && said.goes_on_at_ms != 0) {
+      const Duration left = wall_from_unix_ms(said.goes_on_at_ms) - now.wall;
+      awaited = report::awaited(survival_wait::LongWait{std::max(left, Duration{})}, now.wall);
+    } else if (awaited.empty() && !said.awaited.empty()) {
+      awaited = report::awaited(survival_wait::NodeMayReturn{said.awaited});
+    }
+  }
+  if (awaited.empty())
+    return;
+  std::string text = "the cluster recovers by itself, and waits for " + awaited;
+  if (const auto copy = best_copy(now, observed); copy && !has_proof)
+    text += ". If it must go on without a proof, " +
+            report::missing_commits(copy->loss.complete_until_ms);
+  out.add({"recovery-waits", "", text});
 }
 
 void Recovery::tell_problems(const Now& now, NodeStatus& out) const {
+  if (successor_.wait()) {
+    out.add({"may-be-replaced", out.self_name,
+             "another cluster may have taken the place of this node's, so etcd stays down here. It "
+             "waits for " +
+                 report::awaited(*successor_.wait())});
+  }
   out.add({rejoin_.needs_operator() ? Code("rejoin-needed") : Code("two-clusters"), out.self_name,
            rejoin_.problem()});
   out.add({"recovery-failed", out.self_name, restore_.problem()});

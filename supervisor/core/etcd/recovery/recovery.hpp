@@ -5,8 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/core/etcd/recovery/certainty.hpp"
+#include "supervisor/core/etcd/recovery/own_remains.hpp"
 #include "supervisor/core/etcd/recovery/rejoin.hpp"
 #include "supervisor/core/etcd/recovery/restore.hpp"
+#include "supervisor/core/etcd/recovery/successor_doubt.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/etcd/recovery/witness.hpp"
 #include "supervisor/core/interface/effects.hpp"
@@ -24,12 +27,16 @@ class Recovery {
   void take(const Now& now, const Observation& observed, const ConnectionLost& input) {
     witness_.closed(now, observed, input.endpoint);
   }
+  void take(const Observation& observed, const discovery::Answer& answer, Effects& out) {
+    successor_.take(observed, answer, out);
+  }
+  void take(const Now& now, const CopySeen& input) { remains_.take(now, input); }
   void take(const PostgresReplied& input) { survivors_.handle(input); }
   bool take(const Observation& observed, const EtcdRestored& input, Effects& out) {
     return restore_.take(input, observed.state, out);
   }
   bool take(RestoreCommit, const EtcdReply& reply, Effects& out) {
-    return restore_.committed(reply.observed, reply.result, out);
+    return restore_.committed(reply, out);
   }
   bool take(SurvivorStatus, const EtcdReply& reply, Effects&) {
     return survivors_.handle(reply.result), false;
@@ -39,7 +46,7 @@ class Recovery {
   }
 
   // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has,
-  // and recovers if that is certain.
+  // and recovers when that is due.
   void remember_voters(const Now& now, const Observation& observed, Effects& out);
   // True if this node has changed its cluster. The caller then forgets what it knows of the old
   // one.
@@ -47,8 +54,13 @@ class Recovery {
 
   // Only one part at a time may start or stop etcd.
   bool keeps_etcd_down(const NodeState& state) const {
-    return state.is<life::Restoring>() || rejoin_.keeps_etcd_down();
+    return state.is<life::Restoring>() || rejoin_.keeps_etcd_down() ||
+           state.absence != Absence::kNone;
   }
+  // True while a decision waits for the Flux API and the backup repository.
+  bool is_stranded() const { return remains_.is_stranded() || successor_.wait(); }
+  // For this node's announcement.
+  const std::optional<gossip::Remains>& remains() const { return announced_; }
   // True if a founder must ask other nodes before its etcd starts.
   bool must_ask_before_start(const Now& now, const Observation& observed) const {
     return rejoin_.must_ask_before_start(now, observed);
@@ -66,8 +78,17 @@ class Recovery {
   }
 
  private:
-  std::string own_doubt(const Now& now, const Observation& observed) const;
+  void survive(const Now& now, const Observation& observed, Effects& out);
+  void note_remains(const Now& now, const Observation& observed);
+  void describe_wait(const Now& now, const Observation& observed, NodeStatus& out) const;
 
+  OwnRemains remains_;
+  std::optional<gossip::Remains> announced_;
+  SuccessorDoubt successor_;
+  TimePoint lost_at_ = kNever;  // the majority
+  std::uint32_t etcd_rank_ = 0;
+  std::optional<SurvivalWait> wait_;
+  TimePoint tries_again_at_{};
   Witness witness_;
   SurvivorSurvey survivors_;
   Restore restore_;

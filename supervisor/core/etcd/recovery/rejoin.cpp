@@ -14,6 +14,7 @@ namespace {
 constexpr Duration kFewFor = seconds(10);  // a voter of the old cluster may just be restarting
 // etcd must have a leader for so long before this node saves that the majority lives.
 constexpr Duration kLivesFor = seconds(10);
+constexpr Duration kOutlivedFor = seconds(30);  // longer than an election, or a restart
 
 // The names of the live voters that hold data of the old cluster, if they may be its majority.
 // Otherwise empty. Learners do not count.
@@ -28,6 +29,19 @@ std::vector<std::string> majority_there(const Observation& observed) {
     return lives;
   });
   return there.possibly() ? names : std::vector<std::string>{};
+}
+
+// The cluster in which a live node is the primary of this node's database. Zero: there is none.
+ClusterId cluster_with_our_database(const Observation& observed) {
+  const std::string& own = observed.postgres.system_id;
+  for (const gossip::NodeInfo* other : observed.members_of_other_clusters()) {
+    const bool is_upgraded = other->predecessor && other->predecessor->system_id == own;
+    const bool is_ours = own.empty() || other->system_id == own || is_upgraded;
+    if (is_ours && other->postgres_role == to_text(PostgresRole::kPrimary) &&
+        other->cluster != observed.state.recovered_from)
+      return other->cluster;
+  }
+  return {};
 }
 
 std::vector<std::string> names(const std::vector<const gossip::NodeInfo*>& nodes) {
@@ -75,13 +89,35 @@ bool Rejoin::tick(const Now& now, const Observation& observed, Effects& out) {
     inquiry_.believe_unproven();  // the operator has confirmed it
   if (others.empty())
     few_since_ = kNever;
-  if (!inquiry_.word()) {
-    report_foreign_clusters(now, observed, others);
-    return false;
-  }
-  if (!gives_way_)
+  if (!gives_way_to_ && inquiry_.word()) {
     wait(now, observed, others.empty(), out);
-  return gives_way_ && give_way(now, observed, out);
+  } else if (!gives_way_to_) {
+    report_foreign_clusters(now, observed, others);
+    yield_to_primary(now, observed, out);
+  }
+  return gives_way_to_ && give_way(now, observed, out);
+}
+
+void Rejoin::give_up_cluster(Effects& out) {
+  if (gives_way_to_)
+    return;
+  out.warn("no node has etcd's data any more, so this node helps to found a new cluster");
+  gives_way_to_ = ClusterId{};
+}
+
+// Its database is compared with the primary's afterwards, so no commit is deleted.
+void Rejoin::yield_to_primary(const Now& now, const Observation& observed, Effects& out) {
+  const ClusterId successor = cluster_with_our_database(observed);
+  const bool is_by_operator = inquiry_.unproven() && !inquiry_.unproven()->superseded.automatic;
+  const bool may_yield = observed.state.cluster() && observed.config.automatic_recovery &&
+                         !observed.config.shadow && !is_by_operator;
+  const bool is_outlived = successor && !follows_leader(now, observed);
+  if (!is_outlived_.holds_for(may_yield && is_outlived, now.boot, kOutlivedFor))
+    return;
+  out.warn("cluster " + to_text(successor) +
+           " serves this node's database, and its own has no leader: it sets its etcd data aside "
+           "and joins");
+  gives_way_to_ = successor;
 }
 
 bool Rejoin::must_ask_before_start(const Now& now, const Observation& observed) const {
@@ -113,6 +149,8 @@ void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed
   if (!inquiry_.unproven())
     return;
   keeps_down_ = observed.host.etcd.is_down();
+  if (inquiry_.unproven()->superseded.automatic)
+    return;
   needs_operator_ = true;
   problem_ += ". It says that it was recovered from " +
               observed.name_of(inquiry_.unproven()->superseded.node) +
@@ -146,7 +184,7 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
   }
   keeps_down_ = observed.host.etcd.is_down();
   const std::vector<std::string> there = majority_there(observed);
-  if (!there.empty() && !told_) {
+  if (!there.empty() && !told_ && !word.automatic) {
     few_since_ = kNever;
     needs_operator_ = true;
     problem_ = said + "; " + enumerated(there) +
@@ -164,12 +202,13 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
   if (alone || (now.boot - few_since_ < kFewFor && !told_))
     return;
   out.warn(said + "; this node sets its data of the old cluster aside and joins");
-  gives_way_ = true;
+  gives_way_to_ = inquiry_.word()->answered;
 }
 
 bool Rejoin::give_way(const Now& now, const Observation& observed, Effects& out) {
   keeps_down_ = true;
-  doing_.push_back({"joining the recovered cluster " + to_text(inquiry_.word()->answered),
+  doing_.push_back({*gives_way_to_ ? "joining the recovered cluster " + to_text(*gives_way_to_)
+                                   : "giving the lost cluster up",
                     "etcd to stop and its old data to be set aside"});
   if (observed.stopping || now.boot < set_aside_at_ + kSetAsideTakes)
     return false;
@@ -182,8 +221,9 @@ bool Rejoin::give_way(const Now& now, const Observation& observed, Effects& out)
     out.push(ArchiveEtcdData{ArchiveEtcdData::Why::kClusterGivenUp});
     return false;
   }
-  NodeState next = prepare_rejoin(observed.state, inquiry_.word()->answered);
-  next.clones_postgres = !observed.postgres.system_id.empty();
+  NodeState next = prepare_rejoin(observed.state, *gives_way_to_);
+  next.must_compare_wal = !observed.postgres.system_id.empty();
+  next.has_untold_loss = false;  // the successor knows better
   out.become(std::move(next));
   *this = Rejoin{};
   return true;

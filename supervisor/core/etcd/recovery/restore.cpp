@@ -4,6 +4,7 @@
 
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
+#include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/record/claimed_timeline.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 
@@ -40,10 +41,30 @@ etcd::Write election_among_survivors(const Observation& observed, const std::str
       {}};
 }
 
+// nullopt: the best copy is not known yet.
+std::optional<std::vector<etcd::Write>> writes_for_patroni(const Now& now,
+                                                           const Observation& observed,
+                                                           const std::string& old_sync) {
+  const RestoreOrder& order = *observed.state.restore_order();
+  const std::string& app = observed.config.app;
+  std::vector<etcd::Write> writes;
+  if (!order.given_up.automatic) {
+    writes.push_back(election_among_survivors(observed, old_sync));
+  } else if (order.lacks_proof) {
+    const auto copy = best_copy(now, observed);
+    if (!copy)
+      return std::nullopt;
+    writes = writes_for(*copy, app, old_sync);
+  }
+  // With a proof, Patroni's usual election decides. It need not wait for the old key to expire.
+  writes.emplace_back(etcd::Delete{record::patroni_prefix(app) + "leader"});
+  return writes;
+}
+
 // The restored keys still describe the old members. One transaction corrects them all, so no node
 // reads a mixture.
 etcd::Txn corrections(const Observation& observed, const etcd::Header& own,
-                      const std::string& old_sync) {
+                      const std::vector<etcd::Write>& for_patroni) {
   const EtcdView& view = observed.view;
   const RestoreOrder& order = *observed.state.restore_order();
   const record::RecoveryNotice& given_up = order.given_up;
@@ -65,9 +86,7 @@ etcd::Txn corrections(const Observation& observed, const etcd::Header& own,
        etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
        etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}},
        etcd::Delete{record::remover_key(app)}}};
-  // An automatic recovery gives up no commit, so Patroni's usual election decides.
-  if (!given_up.automatic)
-    txn.writes.push_back(election_among_survivors(observed, old_sync));
+  txn.writes.insert(txn.writes.end(), for_patroni.begin(), for_patroni.end());
   if (view.record() && view.record()->open()) {
     record::Record closed = *view.record();
     closed.outcome = record::Outcome::kVoid;
@@ -111,14 +130,17 @@ std::string Restore::begin(const Now& now, const Observation& observed, const Ma
   return "";
 }
 
-void Restore::begin_unasked(const Now& now, const Observation& observed, Effects& out) {
+void Restore::begin_unasked(const Now& now, const Observation& observed, bool lacks_proof,
+                            Effects& out) {
   RestoreOrder restore;
   restore.given_up.automatic = true;
+  restore.lacks_proof = lacks_proof;
   save_order(now, observed, std::move(restore), out);
   out.warn(
-      "most voters have lost their disks, and this node has every commit: its copy of etcd "
-      "cluster " +
-      to_text(observed.state.cluster()) + " becomes a cluster of its own");
+      std::string("most voters are gone, and ") +
+      (lacks_proof ? "no node can prove that it has every commit" : "this node has every commit") +
+      ": this node's copy of etcd cluster " + to_text(observed.state.cluster()) +
+      " becomes a cluster of its own");
 }
 
 void Restore::save_order(const Now& now, const Observation& observed, RestoreOrder restore,
@@ -193,14 +215,17 @@ void Restore::commit(const Now& now, const Observation& observed, Effects& out) 
 
 // The transaction counts as done also if etcd refused it. Only this node writes that key, so an
 // earlier attempt whose answer was lost has succeeded.
-bool Restore::committed(const Observation& observed, const etcd::Result& result, Effects& out) {
+bool Restore::committed(const EtcdReply& reply, Effects& out) {
+  const Observation& observed = reply.observed;
+  const etcd::Result& result = reply.result;
   if (!observed.state.is<life::Restored>() || !result)
     return false;
   if (const auto* sync = std::get_if<etcd::RangeResult>(&*result);
       sync != nullptr && observed.view.own()) {
     const std::string old_sync = sync->kvs.empty() ? "" : sync->kvs.front().value;
-    out.ask_own(RestoreCommit{}, corrections(observed, observed.view.own()->header, old_sync),
-                kCommitEvery);
+    if (const auto writes = writes_for_patroni(reply.now, observed, old_sync))
+      out.ask_own(RestoreCommit{}, corrections(observed, observed.view.own()->header, *writes),
+                  kCommitEvery);
   }
   const auto* done = std::get_if<etcd::TxnResult>(&*result);
   if (done == nullptr)

@@ -27,13 +27,13 @@ class Restore {
   // Returns why the command is refused, in one sentence. Empty: it begins.
   std::string begin(const Now& now, const Observation& observed, const MajorityLoss& loss,
                     const RecoverOrder& order, Effects& out);
-  // The caller is certain that this node has every commit, and that the majority cannot return.
-  void begin_unasked(const Now& now, const Observation& observed, Effects& out);
+  // The caller is certain that the majority cannot return.
+  void begin_unasked(const Now& now, const Observation& observed, bool lacks_proof, Effects& out);
   void tick(const Now& now, const Observation& observed, Effects& out);
   // Both return true if this node has left its old cluster behind. The caller then forgets what it
   // read of that cluster.
   bool take(const EtcdRestored& restored, const NodeState& state, Effects& out);
-  bool committed(const Observation& observed, const etcd::Result& result, Effects& out);
+  bool committed(const EtcdReply& reply, Effects& out);
   const std::string& problem() const { return problem_; }
 
   static std::vector<Activity> doing(const NodeState& state);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "supervisor/core/observation/last_known_voters.hpp"
+#include "supervisor/core/observation/gone.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -17,16 +17,13 @@ constexpr Duration kStopTakes = minutes(2);  // in a planned stop, etcd outlives
 constexpr Duration kLookedAway = seconds(15);
 }  // namespace
 
-TimePoint last_heard(const gossip::MemberView& member) {
-  const TimePoint returned = member.state == gossip::State::kAlive ? member.since : TimePoint{};
-  return std::max({member.last_answer, member.last_indirect, member.last_ping, returned});
-}
-
 void Witness::closed(const Now& now, const Observation& observed, const Endpoint& endpoint) {
+  if (!in_touch_at_ || now.boot - *in_touch_at_ >= kElectionTakes)
+    return;
   for (const auto& [id, member] : observed.gossip.members()) {
     if (!member.info.listens_at(endpoint))
       continue;
-    const bool just_back = member.state == gossip::State::kAlive && member.since > in_touch_at_;
+    const bool just_back = member.state == gossip::State::kAlive && member.since > *in_touch_at_;
     const bool was_silent = member.state == gossip::State::kDead || just_back ||
                             now.boot - last_heard(member) > kJustHeard;
     if (was_silent)
@@ -43,8 +40,15 @@ void Witness::tick(const Now& now, const Observation& observed) {
     *this = {};
   cluster_ = observed.state.cluster();
   ticked_at_ = now.boot;
-  if (observed.view.own_has_leader(now) && observed.view.list_is_current(now))
+  if (observed.view.own_has_leader(now) && observed.view.list_is_current(now)) {
     in_touch_at_ = now.boot;
+    was_unlisted_ = false;
+  }
+  if (in_touch_at_ && !observed.config.listing.from_nodes) {
+    const TimePoint listed_at = observed.omissions.last_listed(observed.config.address);
+    if (now.boot - std::max(*in_touch_at_, listed_at) >= gone_after(observed.config))
+      was_unlisted_ = true;
+  }
   std::erase_if(ended_, [&observed](const auto& entry) {
     const gossip::MemberView* member = observed.heard(entry.first);
     if (member == nullptr)
@@ -52,13 +56,11 @@ void Witness::tick(const Now& now, const Observation& observed) {
     return last_heard(*member) > entry.second.daemon ||
            observed.liveness.last_answer(entry.first) > entry.second.etcd;
   });
-  const auto may_run = [&](const KnownVoter& voter) {
-    return !ended_.contains(voter.node) &&
-           observed.node_at_same_address(now, voter.node) == nullptr;
-  };
-  const bool in_touch = now.boot - in_touch_at_ < kElectionTakes;
-  saw_ =
-      !ended_.empty() && (saw_ || in_touch) && !shares(known_voters(observed), may_run).possibly();
+}
+
+std::optional<TimePoint> Witness::end_of(const NodeId& node) const {
+  const auto found = ended_.find(node);
+  return found == ended_.end() ? std::nullopt : std::optional(found->second.daemon);
 }
 
 }  // namespace fluxpg::supervisor

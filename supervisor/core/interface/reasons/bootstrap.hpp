@@ -10,6 +10,7 @@
 
 #include "base/time.hpp"
 #include "supervisor/core/interface/reasons/first_database.hpp"
+#include "supervisor/core/interface/reasons/survival.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -68,16 +69,21 @@ struct UnlistedMayCall {
   Duration left{};
 };
 
+// A copy that is left may be older than that of a lost node.
+struct BetterCopyMayReturn {
+  SurvivalWait wait;
+};
+
 struct IsTwin {};
 
 }  // namespace doubt
 
-using Doubt =
-    std::variant<doubt::UnresolvedName, doubt::NoAddresses, doubt::ShortList, doubt::ClusterMayCall,
-                 doubt::UnknownInstances, doubt::NoGoodAnswer, doubt::TooFewAnswers,
-                 doubt::OwnDiskIsUnread, doubt::KnowsCluster, doubt::MayHaveEtcdData,
-                 doubt::ListedAndSilent, doubt::NoMajorityHere, doubt::UnknownCopy,
-                 doubt::SeveralDatabases, doubt::NoDatabase, doubt::UnlistedMayCall, doubt::IsTwin>;
+using Doubt = std::variant<doubt::UnresolvedName, doubt::NoAddresses, doubt::ShortList,
+                           doubt::ClusterMayCall, doubt::UnknownInstances, doubt::NoGoodAnswer,
+                           doubt::TooFewAnswers, doubt::OwnDiskIsUnread, doubt::KnowsCluster,
+                           doubt::MayHaveEtcdData, doubt::ListedAndSilent, doubt::NoMajorityHere,
+                           doubt::UnknownCopy, doubt::SeveralDatabases, doubt::NoDatabase,
+                           doubt::UnlistedMayCall, doubt::BetterCopyMayReturn, doubt::IsTwin>;
 
 namespace plan_refusal {
 

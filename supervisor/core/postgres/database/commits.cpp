@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/day.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -57,18 +58,21 @@ Commits commits(const Now& now, const record::PatroniCluster& cluster,
                                                                              : Commits::kReplicated;
 }
 
-std::string commits_problem(Commits state, const record::PatroniCluster& cluster) {
+std::string commits_problem(const Now& now, const Observation& observed, Commits state,
+                            const record::PatroniCluster& cluster, const StandbyWait& wait) {
   if (state == Commits::kOneDisk)
     return "commits are on one disk only: the primary " + cluster.primary +
            " has no standby, and they are lost if its disk is. Bring a standby back";
   if (state != Commits::kWaiting)
     return "";
-  return "commits wait for a standby: too few are known to stream from the primary " +
-         cluster.primary +
-         (cluster.strict_commit
-              ? ". In strict mode it never falls back to asynchronous commits, so bring a standby "
-                "back"
-              : ". After 30 s without any standby it falls back to asynchronous commits");
+  const std::string text =
+      "commits wait for a standby: too few are known to stream from the primary " + cluster.primary;
+  if (cluster.strict_commit)
+    return text + ". In strict mode it never commits alone, so bring a standby back";
+  if (wait.awaited().empty())
+    return text + ". No lost standby has every commit, so it commits alone within a minute";
+  return text + ". It commits alone when " + wait.awaited() +
+         " is gone for good or resigns, or at " + moment_text(now.wall + wait.left(now, observed));
 }
 
 std::string missing_primary(const record::PatroniCluster& cluster, const Observation& observed) {

@@ -17,6 +17,9 @@ bool Database::may_run_patroni(const Observation& observed, Effects& out) {
     out.push(TakeName{name});
   if (observed.host.patroni.is_up())
     return name.empty();
+  // Its start would name this older copy as the database, and so end the restore.
+  if (cluster().awaits_restore() && observed.host.postgres_data)
+    return false;
   return name.empty() && name_is_used_at(observed, cluster()).empty();
 }
 
@@ -25,15 +28,18 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
   c.defaults.tick(now, observed, is_remover, out);
   // Data of an abandoned cluster can be the last copy, and win the election. Then it is the
   // database, and must not wait for a clone.
-  if (observed.state.clones_postgres && observed.postgres.role == PostgresRole::kPrimary &&
+  if (observed.state.keeps_postgres() && observed.postgres.role == PostgresRole::kPrimary &&
       c.failover.holds_leader_key(observed) && cluster().sync_primary == observed.config.name) {
     NodeState next = observed.state;
-    next.clones_postgres = false;
+    next.clones_postgres = next.must_compare_wal = false;
     out.become(std::move(next));
   }
   c.setup.tick(now, observed, out);
   c.failover.tick(now, observed, out);
   c.failover.clean_up(now, observed, is_remover, out);
+  c.standby_wait.tick(now, observed, cluster());
+  c.election.tick(now, observed, cluster(), is_remover, out);
+  c.patroni.allow_lone_commits(c.standby_wait.alone_under());
   c.patroni.release_slots(c.failover.departures().slot_holders());
   if (c.failover.ready() && may_run_patroni(observed, out))
     c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);

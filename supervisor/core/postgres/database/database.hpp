@@ -6,6 +6,8 @@
 #include "supervisor/core/postgres/database/database_setup.hpp"
 #include "supervisor/core/postgres/database/patroni.hpp"
 #include "supervisor/core/postgres/database/patroni_defaults.hpp"
+#include "supervisor/core/postgres/database/stalled_election.hpp"
+#include "supervisor/core/postgres/database/standby_wait.hpp"
 #include "supervisor/core/postgres/failover/failover.hpp"
 
 namespace fluxpg::supervisor {
@@ -38,7 +40,10 @@ class Database {
   void take(const Now& now, const SetupStepEnded& input) { of_cluster_.setup.handle(now, input); }
 
   // Call these before tick().
-  void note_streaming(bool streams) { of_cluster_.failover.note_streaming(streams); }
+  void note_streaming(const Now& now, const Observation& observed, bool streams, Effects& out) {
+    of_cluster_.failover.note_streaming(streams);
+    resignation_.tick(now, observed, streams, out);
+  }
   void hold_patroni(bool is_held) { patroni_is_held_ = is_held; }
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
   TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }
@@ -59,18 +64,23 @@ class Database {
   const Patroni& patroni() const { return of_cluster_.patroni; }
   const DatabaseSetup& setup() const { return of_cluster_.setup; }
   const Failover& failover() const { return of_cluster_.failover; }
+  const StandbyWait& standby_wait() const { return of_cluster_.standby_wait; }
+  const StalledElection& election() const { return of_cluster_.election; }
 
  private:
   struct OfCluster {
     PatroniDefaults defaults;
     DatabaseSetup setup;
     Failover failover;
+    StandbyWait standby_wait;
+    StalledElection election;
     Patroni patroni;
   };
   bool may_run_patroni(const Observation& observed, Effects& out);
 
   bool takes_name_ = false;
   bool patroni_is_held_ = false;
+  Resignation resignation_;
   ClientRoutes routes_;
   OfCluster of_cluster_;
 };

@@ -7,7 +7,7 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-constexpr Duration kBetweenLooks = seconds(5);
+constexpr Duration kTellRestoreEvery = seconds(5);
 
 // In its own cluster, only Patroni's key proves a database. A node may announce one that it is
 // still making, and delete it again if that fails.
@@ -32,6 +32,7 @@ bool founded_cluster_lacks_one(const Now& now, const Observation& observed) {
 void FirstDatabase::tick(const Now& now, const Observation& observed, bool founders_lack_one,
                          Effects& out) {
   wait_.reset();
+  needs_look_ = false;
   if (!observed.config.runs_patroni)
     return;
   // Gossip forgets dead nodes, and so does a restart.
@@ -50,14 +51,19 @@ void FirstDatabase::tick(const Now& now, const Observation& observed, bool found
   if (const auto* wait = std::get_if<DatabaseWait>(&choice))
     wait_ = *wait;
   const FirstDatabaseSettings& settings = observed.config.first_database;
-  if (settings.has_repository && !settings.restores && now.boot >= look_at_) {
-    look_at_ = kNever;
-    out.push(LookAtRepository{});
-  }
+  needs_look_ = !settings.restores;
+  if (std::holds_alternative<RestoreDatabase>(choice) && !settings.restores && !founders_lack_one)
+    tell_of_restore(now, observed, out);
 }
 
-void FirstDatabase::look_has_ended(const Now& now) {
-  look_at_ = now.boot + kBetweenLooks;
+// Nobody has asked for this restore, and the lost nodes may have had later commits.
+void FirstDatabase::tell_of_restore(const Now& now, const Observation& observed, Effects& out) {
+  if (now.boot < tell_at_ || !observed.past.repository || !observed.view.losses().empty())
+    return;
+  tell_at_ = now.boot + kTellRestoreEvery;
+  const record::Loss loss{unix_ms(observed.past.repository->end.last_commit), unix_ms(now.wall)};
+  const etcd::Put note{record::loss_key(observed.config.app, loss), record::to_json(loss), {}};
+  out.ask(ViewChange{}, observed.view.voter(), etcd::Txn{{}, {note}}, kTellRestoreEvery);
 }
 
 void FirstDatabase::take_order(Effects& out) {

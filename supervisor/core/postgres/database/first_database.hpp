@@ -12,18 +12,21 @@ class FirstDatabase {
  public:
   // `founders_lack_one`: the nodes could found a cluster, and none of them has a database.
   void tick(const Now& now, const Observation& observed, bool founders_lack_one, Effects& out);
-  void look_has_ended(const Now& now);
   // `fluxpgctl found --new-database`. It counts only while this node waits for it.
   void take_order(Effects& out);
 
+  bool needs_look() const { return needs_look_; }  // at the backup repository
   bool has_order() const { return has_order_; }
   // nullopt: there is a database, or nothing keeps the nodes from getting one.
   const std::optional<DatabaseWait>& wait() const { return wait_; }
 
  private:
+  void tell_of_restore(const Now& now, const Observation& observed, Effects& out);
+
   std::optional<DatabaseWait> wait_;
   bool has_order_ = false;
-  TimePoint look_at_{};  // kNever: a look is under way
+  bool needs_look_ = false;
+  TimePoint tell_at_{};
 };
 
 }  // namespace fluxpg::supervisor

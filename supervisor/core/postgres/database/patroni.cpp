@@ -62,7 +62,7 @@ bool leads_database(const Observation& observed, const verdict::DatabaseCopy& fi
 }  // namespace
 
 // When this node's ports close, its etcd answers no read for about 50 s. A primary must know its
-// standing sooner, or it would fall back to asynchronous commits that no other node can fetch.
+// standing sooner, so that it does not stand in the next election.
 void Patroni::update_standing(const Observation& observed, Effects& out) {
   const bool runs = is_configured() && observed.host.patroni.state == Process::State::kRunning;
   const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
@@ -84,9 +84,12 @@ void Patroni::stop_restore(const Now& now, const Observation& observed, const Da
 
 // Patroni deletes a new database whose first start fails, and begins again by itself. So a
 // restarted daemon, which does not know the earlier choice, must not let it make an empty one.
+// Nor may any Patroni once there is a database, because StalledElection may let it begin anew.
 bool Patroni::restored_so_far(const Observation& observed) const {
   const FirstDatabaseSettings& settings = observed.config.first_database;
-  return is_configured() ? wanted_.restores : settings.restores || settings.has_repository;
+  if (is_configured() && observed.view.database().empty())
+    return wanted_.restores;
+  return settings.restores || settings.has_repository;
 }
 
 void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Effects& out) {
@@ -142,7 +145,9 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   wanted.strict_commit = view.patroni_initialized()
                              ? wanted_.strict_commit
                              : record::is_strict(observed.config.strict_commit, observed.instances);
-  wanted.keeps_data = observed.state.clones_postgres;
+  wanted.keeps_data = observed.state.keeps_postgres();
+  wanted.alone_under = alone_under_;
+  wanted.leaves = observed.state.consents();
   const bool runs = observed.host.patroni.state == Process::State::kRunning;
   const bool repeats = down ? now.boot >= retry_at_ : runs && may_be_unread_;
   if (wanted == wanted_ && !repeats)

@@ -13,6 +13,8 @@ class Patroni {
   void tick(const Now& now, const Observation& observed, bool by_name, Effects& out);
   // Call it before tick(), with the departed nodes.
   void release_slots(const std::vector<std::string>& nodes) { departed_ = nodes; }
+  // The same with the revision of /sync that StandbyWait gives.
+  void allow_lone_commits(std::int64_t revision) { alone_under_ = revision; }
   // True if it was configured, and should run since then.
   bool is_configured() const { return !wanted_.etcd_hosts.empty(); }
 
@@ -24,6 +26,7 @@ class Patroni {
 
   RunPatroni wanted_;
   std::vector<std::string> departed_;
+  std::int64_t alone_under_ = 0;
   // The configuration has changed while Patroni started, when it cannot reload.
   bool may_be_unread_ = false;
   TimePoint member_since_ = kNever;  // when this node, as a member, first could start Patroni

@@ -118,7 +118,8 @@ void Ladder::watch_progress(const Now& now, const Observation& observed, const S
 void Ladder::compare_with_primary(const Now& now, const Observation& observed, bool has_new_primary,
                                   Effects& out) {
   const Duration every = scaled(kComparesEvery, observed);
-  const bool is_suspect = !damage_.empty() || now.boot - advanced_at_ >= every;
+  const bool is_suspect =
+      !damage_.empty() || now.boot - advanced_at_ >= every || observed.state.must_compare_wal;
   if (!is_suspect) {
     answer_.reset();
     // Trouble after such a long time is a new one, and gets the mildest remedy again.

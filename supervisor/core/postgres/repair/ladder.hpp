@@ -40,6 +40,7 @@ class Ladder {
   std::optional<RungWait> wait() const;
   void climb(const Now& now);
 
+  bool has_compared() const { return answer_ && answer_->obstacle.empty(); }
   bool has_own_commits() const { return answer_ && answer_->has_own_commits; }
   bool lacks_wal() const { return answer_ && answer_->fit == ReplicaSeen::Fit::kWalIsGone; }
   // nullopt: PostgreSQL works or advances, or has not stood still for long.

@@ -106,6 +106,12 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
     aid_.tick(now, observed,
               {seen_, own, patroni_is_silent, now.boot < failure_counts_until_, is_late}, out);
   ladder_.tick(now, observed, {seen_, own, view_->primary(), lasting_damage(now)}, out);
+  if (observed.state.must_compare_wal && ladder_.has_compared()) {
+    NodeState next = observed.state;
+    next.must_compare_wal = false;
+    next.clones_postgres = next.clones_postgres || ladder_.has_own_commits();
+    out.become(std::move(next));
+  }
   const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
   needs_operator_ = gives_up ? "clearing and a restart have not helped: " + aid_.gave_up_on() : "";
   for (const Job job : {Job::kDatabase, Job::kMembership}) {
@@ -151,7 +157,7 @@ std::string Repair::cause(Job job, const Now& now, const Observation& observed) 
   if (job == Job::kPages)
     return pages_are_damaged_ ? "it has damaged pages" : "";
   if (observed.state.clones_postgres && observed.config.runs_patroni)
-    return job == Job::kDatabase ? "it may hold commits that the primary lacks" : "";
+    return job == Job::kDatabase ? "it has commits that the primary lacks" : "";
   return is_rung(job) ? report::words(ladder_.cause()) : "";
 }
 
@@ -241,7 +247,8 @@ void Repair::act(const Now& now, const Observation& observed, Effects& out) {
     return out.push(GiveFirstAid{GiveFirstAid::Kind::kRewind});
   }
   out.warn("this node sets its PostgreSQL data aside, and clones the primary again: " + why);
-  if (has_own_commits) {  // what an interrupted move leaves behind must be kept as well
+  // What an interrupted move leaves behind must be kept as well.
+  if (has_own_commits || observed.state.must_compare_wal) {
     NodeState next = observed.state;
     next.clones_postgres = true;
     out.become(std::move(next));

@@ -25,8 +25,7 @@ struct Backend {
 
 constexpr const char* kOfPrimary = "  default-server weight 0\n";
 constexpr const char* kOfReaders =
-    "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0 "
-    "tcp-ut 10s\n";
+    "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0\n";
 constexpr const char* kAsUntrusted =
     "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_UNTRUSTED_OF_NODES;
 constexpr const char* kOfUntrusted = "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_UNTRUSTED;

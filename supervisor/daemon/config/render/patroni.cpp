@@ -219,10 +219,15 @@ std::string patroni_yml(const PatroniInputs& in) {
   etcd(out, in);
   bootstrap(out, in);
   postgresql(out, in);
-  if (!in.standing.empty()) {
+  if (!in.standing.empty() || in.leaves) {
     const Map section(out, "tags");
-    text(out, "standing", in.standing);
+    if (!in.standing.empty())
+      text(out, "standing", in.standing);
+    if (in.leaves)
+      plain(out, "nosync", true);
   }
+  if (in.alone_under != 0)
+    plain(out, "alone_under", in.alone_under);
   if (!in.departed.empty())
     list(out, "departed", in.departed);
   if (!in.creation.empty()) {

@@ -44,7 +44,9 @@ struct PatroniInputs {
   std::vector<std::string> departed = {};  // nodes whose replication slots may go
   // A command that Patroni runs in a new database, before any client or standby can reach it.
   std::string after_creation = {};
-  bool restores = false;  // a new database comes from the backup repository
+  bool restores = false;         // a new database comes from the backup repository
+  std::int64_t alone_under = 0;  // these two are as in RunPatroni
+  bool leaves = false;
 };
 
 std::string patroni_yml(const PatroniInputs& inputs);

@@ -96,6 +96,11 @@ struct Maker {
     if (coin()) v.postgres_settings = number();
     if (coin()) v.predecessor = {"7300000000000000001", 7};
     if (coin()) v.roles = {2, coin(), {number()}};
+    if (coin()) {
+      v.protocol = small<std::uint32_t>();
+      if (coin()) v.condition = {coin(), coin()};
+      if (coin()) v.remains = {4, small<std::int64_t>(), small<std::uint32_t>(), number(), small<std::int64_t>(), 0, text(64)};
+    }
     if (coin()) v.unknown = newer_announcement();
     return v;
   }
@@ -163,6 +168,10 @@ struct Maker {
   void fill(verdict::FoundingStart& v) { v = {plan()}; }
   void fill(StatusLine& v) { v = {id<Nonce>(), small<std::uint32_t>(), text(1000)}; }
   void fill(Bulletin& v) { v = {id<NodeId>(), text(64), text(1000)}; }
+  void fill(ListRequest& v) { v = {id<NodeId>()}; }
+  void fill(ListCopy& v) {
+    v = {text(64), list(9, [&] { return ListRow{ipv4(), {}}; }), small<std::uint32_t>()};
+  }
 };
 
 template <std::size_t Index = 0>
@@ -181,6 +190,10 @@ std::vector<std::pair<std::string, Message>> fixed_messages() {
   const NodeId a = filled<NodeId>(0x20), b = filled<NodeId>(0x60), c = filled<NodeId>(0xa0);
   const Endpoint at{"198.18.0.11", 7946};
   const Rumor news{a, Incarnation{1025}, State::kAlive, {}, fixed_info()};
+  Rumor survivor = news;
+  survivor.info->protocol = 1;
+  survivor.info->condition = Condition{true, false};
+  survivor.info->remains = Remains{3, 812, 3, 0x1a2b3c4d58, 1793443200123, 0, "node-b"};
   const Rumor accusation{b, Incarnation{7}, State::kSuspect, a, {}};
   const LinkRow row{a, 1025u << 20, {{b, Link{LinkState::kCut, 0}}, {c, Link{LinkState::kOk, 150}}}};
   const Statement statement{
@@ -217,6 +230,9 @@ std::vector<std::pair<std::string, Message>> fixed_messages() {
       {"founding-start", verdict::FoundingStart{plan}},
       {"status-line", StatusLine{nonce, 2, R"({"verb":"status"})"}},
       {"bulletin", Bulletin{a, "vitals", "{}", 6000}},
+      {"sync-of-a-survivor", Sync{a, false, {survivor}, {}}},
+      {"list-request", ListRequest{a}},
+      {"list-copy", ListCopy{"server1", {{"198.18.0.11", wall_from_unix_ms(1793443200123)}, {"198.18.0.12", {}}}, 3}},
   };
 }
 

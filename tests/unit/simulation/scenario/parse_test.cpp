@@ -95,7 +95,7 @@ TEST(ScenarioFile, UnknownNameListsKnownOnes) {
   EXPECT_THAT(with_never("{voter_count: 3}"), StartsWith("f.yaml:4: unknown observation 'voter_count'; known: voters, members, "));
   EXPECT_EQ(with_fault("{after: cut, fault: host-vanishes, on: node-1}"), "f.yaml:4: unknown step 'cut'; known: ");
   EXPECT_THAT(error_of("runs: [sim]\nlet: {a: king}\nlasts: 1m\n"),
-              HasSubstr("f.yaml:2: unknown role 'king'; known: primary, remover, leader, other"));
+              HasSubstr("f.yaml:2: unknown role 'king'; known: primary, remover, leader, learner, other"));
 }
 
 TEST(ScenarioFile, UnknownMutantOrInvariantIsRefused) {

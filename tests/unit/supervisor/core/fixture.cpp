@@ -4,6 +4,8 @@
 #include <set>
 #include <variant>
 
+#include "supervisor/core/observation/gone.hpp"
+
 namespace fluxpg::supervisor::test {
 
 // ---- etcd ----
@@ -104,6 +106,7 @@ gossip::NodeInfo info_of(std::uint8_t node) {
   info.name = "n" + std::to_string(node);
   info.address = address_of(node);
   info.data = gossip::DataState::kFresh;
+  info.protocol = kProtocol;
   return info;
 }
 
@@ -178,6 +181,7 @@ void CoreFixture::lists(const std::vector<std::uint8_t>& nodes, const std::strin
   for (const std::uint8_t node : nodes) good.rows.push_back({address_of(node), 16127, WallPoint(seconds(node))});
   std::sort(good.rows.begin(), good.rows.end());
   listing.handle(now, good);
+  omissions.take(now.boot, good, std::ranges::any_of(good.rows, [this](const auto& row) { return answers_at(observed(), row.address); }));
 }
 
 void CoreFixture::open_record(record::Record record) {
@@ -186,9 +190,26 @@ void CoreFixture::open_record(record::Record record) {
 }
 
 Observation CoreFixture::observed() const {
-  return {config,    signing, gossip,    listing,  view,     persistent,           liveness,
-          unclaimed, started, instances, unwell,   stopping, majority_heard_since, leaderless_since,
-          host,      true,    postgres,  settings, past};
+  return {config,
+          signing,
+          gossip,
+          listing,
+          view,
+          persistent,
+          liveness,
+          unclaimed,
+          started,
+          instances,
+          unwell,
+          stopping,
+          majority_heard_since,
+          leaderless_since,
+          host,
+          true,
+          postgres,
+          settings,
+          past,
+          omissions};
 }
 
 void CoreFixture::pass(Duration time) {

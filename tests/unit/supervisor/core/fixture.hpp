@@ -123,6 +123,7 @@ class CoreFixture {
   PostgresSeen postgres;
   std::optional<PostgresSettingsChecked> settings;
   AppPast past{.app = {.has_history = true}};
+  Omissions omissions;
   Random random{7};
   Effects out{persistent, 7};
 

@@ -93,6 +93,12 @@ TEST(Seats, NothingMovesBesideAnOlderRelease) {
   EXPECT_FALSE(has_seat_for(kGood, true, input, {}));
 }
 
+TEST(Seats, UnreachableNodeGetsOnlyTheLastSeat) {
+  EXPECT_TRUE(has_seat_for(Standing::kUnreachable, true, seated(3, {kGood, kGood}), {}));
+  EXPECT_FALSE(has_seat_for(Standing::kUnreachable, true, seated(3, {kGood}), {}));
+  EXPECT_FALSE(has_seat_for(Standing::kTwin, true, seated(3, {kGood, kGood}), {}));
+}
+
 TEST(Seats, PrimaryHandsOverFirst) {
   PlanInput input = seated(1, {kGood, kExtra});
   input.voters[1].is_primary = true;

@@ -36,9 +36,9 @@ TEST(Recover, RestartsPatroniAfterCommit) {
   core.config.runs_patroni = true;
   core.persistent.life = life::Restored{{{}, "token"}};
   Restore restore;
-  EXPECT_FALSE(restore.committed(core.observed(), failure(etcd::ErrorKind::kTimeout), core.out));
+  EXPECT_FALSE(restore.committed({core.now, core.observed(), failure(etcd::ErrorKind::kTimeout)}, core.out));
   EXPECT_TRUE(core.done<StopPatroni>().empty());
-  EXPECT_TRUE(restore.committed(core.observed(), etcd::TxnResult{}, core.out));
+  EXPECT_TRUE(restore.committed({core.now, core.observed(), etcd::TxnResult{}}, core.out));
   EXPECT_EQ(core.done<StopPatroni>().size(), 1U);
   EXPECT_TRUE(core.persistent.is<life::Member>());
 }

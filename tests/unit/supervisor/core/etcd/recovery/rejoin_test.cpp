@@ -1,4 +1,5 @@
 // A node joins the recovered cluster only with a recovery notice that a voter of its old cluster signed.
+#include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "tests/unit/supervisor/core/etcd/recovery/recovery_fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -208,6 +209,38 @@ TEST_F(RejoinTest, VoterWithoutNodeKeyIsKnownByName) {
   };
   EXPECT_FALSE(listed_as("another"));
   EXPECT_TRUE(listed_as("node-2"));
+}
+
+TEST_F(RejoinTest, EtcdStaysDownBesideALargerCluster) {
+  core.started = core.now.boot;
+  EXPECT_EQ(blocked_by_larger_cluster(core.now, core.observed()), "");
+  gossip::NodeInfo second = core.member_info(4);
+  second.cluster = ClusterId{0xc2};
+  core.hears(second);
+  EXPECT_NE(blocked_by_larger_cluster(core.now, core.observed()), "");
+}
+
+// A restore leaves no notice.
+TEST_F(RejoinTest, YieldsOnlyToAPrimaryOfItsOwnDatabase) {
+  gossip::NodeInfo primary = core.member_info(2);
+  primary.cluster = ClusterId{0xc2};
+  primary.postgres_role = "primary";
+  core.postgres.system_id = "7";
+  for (const std::string database : {"8", "7"}) {
+    primary.system_id = database;
+    core.hears(primary);
+    for (int second = 0; second < 40; ++second) advance(seconds(1));
+    EXPECT_EQ(core.done<StopEtcd>().empty(), database == "8");
+  }
+}
+
+TEST_F(RejoinTest, ClusterWithALeaderYieldsToNoPrimary) {
+  gossip::NodeInfo primary = core.member_info(2);
+  primary.cluster = ClusterId{0xc2};
+  primary.postgres_role = "primary";
+  core.hears(primary);
+  for (int second = 0; second < 40; ++second) core.read(), advance(seconds(1));
+  EXPECT_TRUE(core.done<StopEtcd>().empty());
 }
 
 }  // namespace

@@ -29,9 +29,9 @@ struct RestoreCommit : ::testing::Test {
     core.view = EtcdView("app", 200);
     core.read();
     restore.tick(core.now, core.observed(), core.out);
-    for (const Asked& read : core.asked()) restore.committed(core.observed(), core.etcd.answer(read.call), core.out);
+    for (const Asked& read : core.asked()) restore.committed({core.now, core.observed(), core.etcd.answer(read.call)}, core.out);
     const auto asked = core.asked();
-    for (const Asked& one : asked) restore.committed(core.observed(), core.etcd.answer(one.call), core.out);
+    for (const Asked& one : asked) restore.committed({core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
     transactions = calls<etcd::Txn>(asked);
     return transactions.size() == 1;
   }

@@ -16,7 +16,7 @@ struct CommitsTest : ::testing::Test {
   void put(const char* key, const std::string& value) { cluster.take(key, value, 1); }
   void go_on_alone() { put("sync", R"({"leader":"n1","sync_standby":null,"quorum":0})"); }
   Commits state() const { return commits(core.now, cluster, core.observed()); }
-  std::string problem() const { return commits_problem(state(), cluster); }
+  std::string problem() const { return commits_problem(core.now, core.observed(), state(), cluster, {}); }
 
   CoreFixture core;
   record::PatroniCluster cluster;

@@ -152,6 +152,15 @@ TEST_F(RepairTest, DataOfAnAbandonedClusterIsKeptForGood) {
   EXPECT_EQ(attempt(), "database for good");
 }
 
+TEST_F(RepairTest, DataOfAnAbandonedClusterIsComparedFirst) {
+  seen = {};
+  seen.database_works = core.persistent.must_compare_wal = true;
+  EXPECT_EQ(attempt(), "");
+  EXPECT_FALSE(core.persistent.keeps_postgres());
+  core.persistent.must_compare_wal = comparison.has_own_commits = true;
+  EXPECT_EQ(attempt(), "database for good");
+}
+
 TEST_F(RepairTest, OwnCommitsAreKeptForGood) {
   comparison.has_own_commits = true;
   EXPECT_EQ(attempt(), "database for good");

@@ -1,0 +1,13 @@
+# The primary is cut off for long, and the Flux API has one backend that omits both others.
+runs: [sim]
+replication: true
+quick: true
+lasts: 15m
+let: {p: primary, a: other, b: other}
+faults:
+  - {at: 1s, fault: row-removed, on: [a, b], backend: 1, for: 10m}
+  - {at: 2s, fault: host-cut-off, on: p, for: 10m}
+expect:
+  - {from: 10m, within: 5m, that: {health: healthy}}
+never:
+  - that: {clusters: "> 1"}

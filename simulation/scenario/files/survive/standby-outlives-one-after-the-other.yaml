@@ -1,0 +1,16 @@
+# Flux removes a standby, and later the primary. The other standby has confirmed every commit since.
+runs: [sim, real]
+hosts: flux
+spares: 2
+lasts: 8m
+let: {p: primary, a: other, b: other}
+faults:
+  - {at: 1s, fault: app-removed, on: a}
+  - {name: lost, at: 2m, fault: app-killed, on: p}
+  - {after: lost, at: 20s, fault: app-installed, on: node-3}
+  - {after: lost, at: 40s, fault: app-installed, on: node-4}
+expect:
+  - {after: lost, from: 30s, within: 150s, that: [{clusters: 2}, {primary: b}]}
+  - {after: lost, from: 30s, within: 270s, that: [{clusters: 2}, {voters: 3}, {confirms: node-3}, {health: healthy}]}
+never:
+  - that: {clusters: "> 2"}

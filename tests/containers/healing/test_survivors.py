@@ -1,0 +1,70 @@
+"""Copies of the database are lost, and the cluster goes on from the best one that is left."""
+from cluster import QUICK, QUICK_REPAIRS
+from stores import archive, folder_store, numbers, start_with_backup, wait_for_status
+from waiting import wait_until
+from witnesses import says, wait_for_write
+
+SETTINGS = {**QUICK, "rules": QUICK["rules"] | QUICK_REPAIRS["rules"]}
+
+
+def codes(node):
+    return {one["code"] for one in node.status()["conditions"]}
+
+
+def test_backups_win_over_an_older_copy(make_cluster):
+    cluster = make_cluster(start=False, settings=SETTINGS)
+    folder_store(cluster)
+    start_with_backup(cluster).sql("INSERT INTO t VALUES (1)")
+    primary, (older, other) = cluster.wait_healthy(), cluster.standbys()
+    older.kill()
+    primary.sql("INSERT INTO t VALUES (2)")
+    archive(primary)
+    cluster.kill(primary, other)
+    for node in (primary, other):
+        node.wipe("postgres")
+    cluster.start(*cluster.nodes)
+    wait_for_status(older, "[recovery-waits]")
+    said = wait_until("the loss is announced", lambda: says(older, "went on from its backups") and older.ctl("status").stdout, timeout=300)
+    assert "commits after 20" in said
+    assert numbers(cluster.wait_streaming()) == [1, 2]
+    assert numbers(older) == [1, 2]
+    key = said.partition("etcdctl del ")[2].split()[0]
+    wait_until("an event tells of it", lambda: "may be missing" in older.ctl("events").stdout)
+    older.exec("etcdctl", "del", key)
+    wait_until("the problem ends", lambda: "commits-may-be-lost" not in codes(older))
+
+
+def test_former_primary_keeps_its_commits_after_a_forced_failover(make_cluster):
+    cluster = make_cluster(prepared=True, settings=SETTINGS, env={"STANDBY_WAIT": "10s", "RECOVERY": "manual"})
+    old, standbys = cluster.wait_healthy(), cluster.standbys()
+    old.sql("CREATE TABLE t (n bigint)")
+    for node in standbys:
+        node.exec("sh", "-c", "kill -STOP $(psql -U postgres -Atc 'SELECT pid FROM pg_stat_wal_receiver')")
+    wait_until("the primary commits alone", lambda: "one-disk" in codes(old))
+    old.sql("INSERT INTO t VALUES (1)")
+    old.kill()
+    for node in standbys:
+        node.exec("pkill", "-KILL", "-f", "^postgres: .*walreceiver")
+    wait_for_status(standbys[0], "RECOVERY=manual")
+    wait_until("the operator promotes it", lambda: standbys[0].exec("patronictl", "failover", "--candidate", standbys[0].name, "--force")
+               and standbys[0].is_primary(), step=5)
+    old.start()
+    wait_until("the former primary keeps its database", lambda: "own-commits-kept" in codes(standbys[0]), timeout=300)
+    assert cluster.wait_streaming().sql("SELECT count(*) FROM t") == 0
+
+
+def test_half_a_rewind_counts_as_no_copy(make_cluster):
+    cluster = make_cluster(prepared=True, settings=SETTINGS)
+    primary, (half, whole) = cluster.wait_healthy(), cluster.standbys()
+    writer = cluster.writer()
+    writer.wait_for_more()
+    writer.stop()
+    cluster.kill()
+    (half.folder / "postgres/.DS_Store").touch()
+    cluster.list([half, whole], instances=3)
+    cluster.start(half, whole)
+    wait_for_status(half, "was interrupted, so its data counts as no copy")
+    wait_until("the whole copy goes on", whole.is_primary, timeout=300)
+    wait_for_write(whole)
+    assert cluster.wait_streaming([half, whole]) is whole
+    assert says(half, f"the copy of {whole.name}") and primary not in cluster.running()

@@ -1,0 +1,441 @@
+# Going on without lost nodes: who is gone, who has a proof, and which copy is the best.
+
+- name: gone-at-once
+  what: takes a node for gone as soon as its row is missing
+  test: supervisor_test GoneTest.NeedsTwoMinutesWithoutARow
+  changes:
+    - file: supervisor/core/observation/omissions.cpp
+      text: counted_at_ - begin < window
+      becomes: false
+
+- name: gone-although-heard
+  what: takes an unlisted node for gone although it answers
+  test: supervisor_test GoneTest.NodeThatIsHeardIsNotGone
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: is_heard(now, observed, node.id)
+      becomes: false
+
+- name: gone-by-one-backend
+  what: believes a single backend that a node is gone
+  test: supervisor_test GoneTest.OneBackendIsNotEnough
+  changes:
+    - file: supervisor/core/observation/omissions.cpp
+      text: std::min<std::ptrdiff_t>(2, std::ssize(backends_))
+      becomes: std::ptrdiff_t{1}
+
+- name: gone-by-a-foreign-list
+  what: believes answers that list no node that it hears
+  test: supervisor_test GoneTest.AnswersMustListOneOfOurs
+  changes:
+    - file: supervisor/core/observation/omissions.cpp
+      before: 'for (auto& [address, known] : addresses_) {'
+      add: counts = true;
+
+- name: gone-in-an-outage
+  what: counts an outage of the Flux API as time without a row
+  test: supervisor_test GoneTest.OutageBeginsTheTimeAnew
+  changes:
+    - file: supervisor/core/observation/omissions.cpp
+      text: counted_from_ == kNever || `now - counted_at_ > kLongestGap`
+      becomes: false
+
+- name: gone-from-nodes
+  what: takes a node for gone because NODES omits it
+  test: supervisor_test GoneTest.WithNodesOnlyAnOperatorSaysSo
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: observed.config.listing.from_nodes
+      becomes: false
+
+- name: gone-before-it-calls
+  what: takes a node for gone before its moved volumes can be heard
+  test: supervisor_test GoneTest.MovedVolumesGetTheTimeToCall
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: now.boot >= has_not_called
+      becomes: true
+
+- name: gone-without-an-address
+  what: takes an unknown node for gone beside a silent row
+  test: supervisor_test GoneTest.UnknownNodeMayHaveAnySilentRow
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: node.address.empty()
+      becomes: false
+
+- name: recovers-although-manual
+  what: goes on by itself although RECOVERY=manual is set
+  test: supervisor_test Certainty.ManualRecoveryHoldsIt
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: '!observed.config.automatic_recovery'
+      becomes: false
+
+- name: recovers-while-paused
+  what: goes on by itself during a pause
+  test: supervisor_test Certainty.PausesAndShadowModeHoldIt
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: observed.view.paused() || observed.view.patroni_paused()
+      becomes: false
+
+- name: recovers-beside-an-older-release
+  what: goes on beside a node that does not know the rules
+  test: supervisor_test Certainty.OlderReleaseHoldsIt
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: node->protocol < kProtocol
+      becomes: false
+
+- name: recovers-beside-a-cluster
+  what: goes on beside a node of another cluster
+  test: supervisor_test Certainty.OtherClusterHoldsIt
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: '!is_behind_our_cluster(observed, *other)'
+      becomes: false
+
+- name: recovers-beside-a-claim
+  what: goes on although another node writes to the backup repository
+  test: supervisor_test Certainty.RenewedClaimHoldsIt
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: backups->claim_lasts <= Duration{}
+      becomes: true
+
+- name: recovers-after-silence
+  what: claims a proof although the others may have gone on without it
+  test: supervisor_test Certainty.AfterSilenceItWaitsHalfAnHour
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: could_have_run(Proof::kUnlessTheyRanAgain)
+      becomes: false
+
+- name: late-rows-are-a-proof
+  what: claims a proof although the ended voters had the time to run again
+  test: supervisor_test Certainty.VotersWhoseRowsStayedMayHaveRunAgain
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: its->first_sign - *end <= kRowGoesWithin
+      becomes: true
+
+- name: unlisted-survivor-has-a-proof
+  what: claims a proof although the others may have taken it for gone
+  test: supervisor_test Certainty.SurvivorMustHaveBeenListed
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: '!witness.has_watched()'
+      becomes: false
+
+- name: recovers-without-data
+  what: claims a proof without a usable copy of the database
+  test: supervisor_test Certainty.NeedsOwnDatabase
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: return `is_usable` &&
+      becomes: true
+
+- name: any-standby-recovers
+  what: claims a proof although it may lack commits
+  test: supervisor_test Certainty.StandbyMustHaveConfirmedEveryCommit
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: contains(complete_copies(keys), observed.config.name)
+      becomes: true
+
+- name: resigned-standby-recovers
+  what: claims a proof although the primary has committed without it
+  test: supervisor_test Certainty.StandbyMustHaveConfirmedEveryCommit
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: '!observed.state.has_resigned'
+      becomes: true
+
+- name: two-survivors-recover
+  what: goes on although another survivor comes first
+  test: supervisor_test Certainty.SurvivingPrimaryComesFirst
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: name == observed.config.name
+      becomes: true
+
+- name: silent-rival-has-ended
+  what: assumes that a silent survivor before it has not gone on
+  test: supervisor_test Certainty.SilentPrimaryMayHaveGoneOnAlready
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: std::ranges::none_of(known_voters(observed), is_another_loss)
+      becomes: true
+
+- name: recovers-from-old-keys
+  what: claims a proof although a survivor has newer keys
+  test: supervisor_test Certainty.NeedsNewestCopyOfEtcd
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: another_has_newer_keys(observed)
+      becomes: false
+
+- name: stranger-is-no-voter
+  what: claims a proof beside a new row that may be a lost voter
+  test: supervisor_test Certainty.NewSilentRowMayBeALostVoter
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: listed >= first_silence
+      becomes: false
+
+- name: recovers-in-a-partition
+  what: goes on although no voter is gone
+  test: supervisor_test CertaintyOfTwo.PartitionAloneStartsNothing
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: std::ranges::all_of(voters, may_return, node_of_seat)
+      becomes: false
+
+- name: recovers-beside-returning-voters
+  what: goes on although a majority of the voters may return
+  test: supervisor_test CertaintyOfFive.VotersThatMayReturnMustBeNoMajority
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: could_be_majority(observed, 0, may_return)
+      becomes: false
+
+- name: each-best-copy-recovers
+  what: goes on without a proof although another survivor goes first
+  test: supervisor_test CertaintyOfFive.WithoutAProofOneSurvivorGoesFirst
+  changes:
+    - file: supervisor/core/etcd/recovery/certainty.cpp
+      text: (*first)->id != observed.self()
+      becomes: false
+
+- name: gives-commits-up-at-once
+  what: goes on without a proof as soon as the others are gone
+  test: supervisor_test Certainty.AfterSilenceItWaitsHalfAnHour
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: now.boot < due
+      becomes: false
+
+- name: gives-up-a-listed-node
+  what: goes on without a proof although a needed node may return
+  test: supervisor_test WithoutProof.NeededNodeMustBeGone
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: is_heard(now, observed, node.id)
+      becomes: true
+
+- name: gives-up-a-silent-copy
+  what: goes on without a proof beside a listed node with a copy
+  test: supervisor_test WithoutProof.EachSilentCopyMustBeGone
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: info.address == address
+      becomes: false
+
+- name: gives-up-a-stranger
+  what: goes on without a proof right after a silent row has appeared
+  test: supervisor_test WithoutProof.StrangersRowsAddOneWaitAtMost
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: is_stranger(observed, address)
+      becomes: false
+
+- name: ignores-newer-backups
+  what: goes on from a copy although the backups have later commits
+  test: supervisor_test WithoutProof.FurthestCopyMayBeInTheBackups
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: std::pair(backups->end.timeline, backups->end.lsn) > end_of(*furthest->remains)
+      becomes: false
+
+- name: ignores-an-unread-copy
+  what: chooses the best copy before each live node has told of its own
+  test: supervisor_test WithoutProof.EachLiveCopyMustBeRead
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: if (`node->system_id.empty()` ||
+      becomes: node->system_id.empty() || !node->remains
+
+- name: founds-over-an-older-copy
+  what: founds a cluster over its copy as soon as the lost voters are unlisted
+  test: supervisor_test WithoutProof.CopyWithoutEtcdFoundsNoClusterAtOnce
+  changes:
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: lost.empty()
+      becomes: true
+
+- name: announces-too-late-a-time
+  what: takes the end of its WAL for the time up to which it is complete
+  test: supervisor_test Successor.AnnouncedTimeIsBeforeTheMajorityWent
+  changes:
+    - file: supervisor/core/etcd/recovery/own_remains.cpp
+      text: if (`in_touch_at`)
+      becomes: std::optional<TimePoint>()
+
+- name: returns-unasked
+  what: starts its old etcd after a long time without asking Flux
+  test: supervisor_test Successor.ReturningNodeAsksFluxFirst
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: observed.config.was_down_for >= long_enough
+      becomes: false
+
+- name: returns-beside-a-silent-row
+  what: starts its old etcd although a silent row may be the successor
+  test: supervisor_test Successor.SilentRowMayBeTheSuccessor
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: '!rows.empty()'
+      becomes: false
+
+- name: returns-before-the-successor-stops
+  what: starts its old etcd while an unlisted successor may still commit
+  test: supervisor_test Successor.UnlistedSuccessorGetsTheTimeToStop
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: now.boot - its->since < gone_after(observed.config)
+      becomes: false
+
+- name: returns-beside-a-claim
+  what: starts its old etcd although another cluster renews the claim
+  test: supervisor_test Successor.RenewedClaimShowsIt
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: wait_for_claim(now, observed)
+      becomes: std::optional<SurvivalWait>()
+
+- name: returns-without-a-word
+  what: does not say that a gone voter may have had later commits
+  test: supervisor_test Successor.SilentRowMayBeTheSuccessor
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: next.has_untold_loss = `true`;
+      becomes: false
+
+- name: unlisted-majority-runs-on
+  what: goes on acknowledging although it is unlisted and cut off
+  test: supervisor_test Successor.UnlistedNodeThatHearsNoListedOneStops
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: cut_off_.holds_for(`is_cut_off_from_list(now, observed)`
+      becomes: false
+
+- name: yields-to-another-database
+  what: gives its cluster up for one with another database
+  test: supervisor_test RejoinTest.YieldsOnlyToAPrimaryOfItsOwnDatabase
+  changes:
+    - file: supervisor/core/etcd/recovery/rejoin.cpp
+      text: other->system_id == own
+      becomes: true
+
+- name: working-cluster-yields
+  what: gives a cluster with a leader up for another primary
+  test: supervisor_test RejoinTest.ClusterWithALeaderYieldsToNoPrimary
+  changes:
+    - file: supervisor/core/etcd/recovery/rejoin.cpp
+      text: successor && `!follows_leader(now, observed)`
+      becomes: true
+
+- name: skips-the-comparison
+  what: follows the new primary with commits of the old cluster
+  test: supervisor_test RepairTest.DataOfAnAbandonedClusterIsComparedFirst
+  changes:
+    - file: supervisor/core/postgres/repair/repair.cpp
+      text: next.clones_postgres || ladder_.has_own_commits()
+      becomes: false
+
+- name: alone-beside-a-silent-standby
+  what: commits alone although a silent standby may return
+  test: supervisor_test LonePrimary.WaitsUntilEachStandbyIsGone
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: '!gone(now, observed, standby)'
+      becomes: false
+
+- name: alone-beside-a-live-standby
+  what: commits alone although a live standby has not resigned
+  test: supervisor_test LonePrimary.WaitsUntilALiveStandbyResignsOrLeaves
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: info == nullptr || !info->condition || !info->condition->has_resigned
+      becomes: false
+
+- name: alone-although-strict
+  what: lets Patroni commit alone in strict mode
+  test: supervisor_test LonePrimary.WaitsUntilEachStandbyIsGone
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: cluster.strict_commit
+      becomes: false
+
+- name: alone-although-unlisted
+  what: commits alone after the time limit, while its standbys take it for gone
+  test: supervisor_test LonePrimary.TimeLimitNeedsItsOwnRow
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: '&& `is_known_to_stay(now, observed)`'
+      becomes: true
+
+- name: new-database-is-alone
+  what: commits alone although its first standby is about to stream
+  test: supervisor_test LonePrimary.NewDatabaseWaitsAMinuteForItsFirstStandby
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: '!expects_one'
+      becomes: true
+
+- name: resigns-at-once
+  what: resigns as soon as it does not stream
+  test: supervisor_test IdleStandby.ResignsAfterTenMinutesUntilItStreams
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: kResignsAfter / observed.config.rules.repair_speedup
+      becomes: Duration{}
+
+- name: resigns-for-a-bad-primary
+  what: resigns although it has to replace an unreachable primary
+  test: supervisor_test IdleStandby.StaysIfThePrimaryIsAtFault
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: standing_of(*node) != Standing::kUnreachable
+      becomes: true
+
+- name: overrules-an-election
+  what: gives commits up although a primary can be elected
+  test: supervisor_test Stalled.PossibleElectionIsLeftAlone
+  changes:
+    - file: supervisor/core/postgres/database/stalled_election.cpp
+      text: '!could_elect(observed, cluster)'
+      becomes: true
+
+- name: promotes-although-manual
+  what: names the best copy although something forbids going on
+  test: supervisor_test Stalled.ManualRecoveryHoldsIt
+  changes:
+    - file: supervisor/core/postgres/database/stalled_election.cpp
+      text: obstacle_to_going_on(now, observed)
+      becomes: std::optional<SurvivalWait>()
+
+- name: overrules-a-new-primary
+  what: names the best copy although a node has just been elected
+  test: supervisor_test Stalled.NewLeaderKeyHoldsIt
+  changes:
+    - file: supervisor/core/postgres/database/stalled_election.cpp
+      text: etcd::Txn{`unchanged`,
+      becomes: std::vector<etcd::Compare>()
+
+- name: older-copy-ends-the-restore
+  what: starts Patroni on an older copy while the backups are restored
+  test: supervisor_test OlderCopy.StartsNoPatroniWhileTheBackupsAreRestored
+  changes:
+    - file: supervisor/core/postgres/database/database.cpp
+      text: cluster().awaits_restore()
+      becomes: false
+
+- name: unreachable-takes-any-seat
+  what: gives an unreachable node a seat that is not the last one
+  test: supervisor_test Seats.UnreachableNodeGetsOnlyTheLastSeat
+  changes:
+    - file: supervisor/core/etcd/membership/seats.cpp
+      text: voters + 1 == wanted
+      becomes: true

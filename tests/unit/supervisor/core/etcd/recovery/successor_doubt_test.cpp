@@ -1,0 +1,92 @@
+#include "supervisor/core/etcd/recovery/successor_doubt.hpp"
+
+#include "supervisor/core/etcd/recovery/own_remains.hpp"
+#include "tests/unit/supervisor/core/loss_fixture.hpp"
+
+namespace fluxpg::supervisor::test {
+namespace {
+
+class Successor : public LossTest {
+ protected:
+  Successor() {
+    falls_silent(2), falls_silent(3);
+    each_step = [this] { doubt.tick(core.now, core.observed(), core.out); };
+  }
+  void returns_after_a_day() {
+    core.config.was_down_for = std::chrono::hours(24);
+    core.host.etcd.state = Process::State::kStopped;
+    each_step();
+  }
+  void first_answer(const std::vector<std::uint8_t>& nodes) {
+    discovery::Good answer{"server1", {}};
+    for (const std::uint8_t node : nodes) answer.rows.push_back({address_of(node)});
+    core.lists(nodes);
+    doubt.take(core.observed(), answer, core.out);
+    each_step();
+  }
+  bool keeps_etcd_down() const { return core.persistent.absence != Absence::kNone; }
+
+  SuccessorDoubt doubt;
+};
+
+TEST_F(Successor, ReturningNodeAsksFluxFirst) {
+  returns_after_a_day();
+  EXPECT_TRUE(keeps_etcd_down());
+  first_answer({1, 2, 3});
+  EXPECT_FALSE(keeps_etcd_down());
+}
+
+TEST_F(Successor, OutageOfTheApiHoldsItOnlyAMinute) {
+  returns_after_a_day();
+  for (int i = 0; i < 6; ++i) core.pass(seconds(10)), each_step();
+  EXPECT_FALSE(keeps_etcd_down());
+}
+
+TEST_F(Successor, SilentRowMayBeTheSuccessor) {
+  returns_after_a_day();
+  first_answer({1, 9});
+  flux_lists({1, 9}, minutes(60));
+  EXPECT_TRUE(keeps_etcd_down());
+  flux_lists({1}, minutes(2));
+  EXPECT_FALSE(keeps_etcd_down());
+  EXPECT_TRUE(core.persistent.has_untold_loss);
+}
+
+TEST_F(Successor, UnlistedSuccessorGetsTheTimeToStop) {
+  returns_after_a_day();
+  first_answer({9});
+  flux_lists({1}, seconds(230));
+  EXPECT_TRUE(keeps_etcd_down());
+  flux_lists({1}, seconds(30));
+  EXPECT_FALSE(keeps_etcd_down());
+}
+
+TEST_F(Successor, RenewedClaimShowsIt) {
+  core.past.repository = core.past.backups = {RepositorySeen::State::kBackups, "", true, minutes(10)};
+  returns_after_a_day();
+  first_answer({1, 2, 3});
+  EXPECT_TRUE(keeps_etcd_down());
+}
+
+TEST_F(Successor, UnlistedNodeThatHearsNoListedOneStops) {
+  core.host.etcd.state = Process::State::kRunning;
+  core.hears(holder(2));
+  flux_lists({2, 3}, minutes(10));
+  EXPECT_TRUE(core.done<StopEtcd>().empty());
+  flux_lists({3}, minutes(3));
+  EXPECT_FALSE(core.done<StopEtcd>().empty());
+}
+
+// A primary that is cut off writes WAL that is never acknowledged, while its successor commits.
+TEST_F(Successor, AnnouncedTimeIsBeforeTheMajorityWent) {
+  OwnRemains remains;
+  const Now lost = core.now;
+  each_step = [&] { remains.tick(core.now, core.observed(), lost.boot, core.out); };
+  flux_lists({1}, minutes(2));
+  remains.take(core.now, {1, 100, core.now.wall});
+  each_step();
+  EXPECT_EQ(core.persistent.complete_until_ms, unix_ms(lost.wall - seconds(30)));
+}
+
+}  // namespace
+}  // namespace fluxpg::supervisor::test
