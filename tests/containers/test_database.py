@@ -48,7 +48,7 @@ def test_postgres_killed_during_a_commit_starts_again(cluster):
 
 @pytest.mark.parametrize("label", [".new/backup_label", "backup_label"], ids=["during", "just-after"])
 def test_interrupted_clone_begins_again(cluster, label):
-    """The old database is set aside, so the clone is made in a folder of its own, and then moves up."""
+    """The old database is set aside. The clone is made in a folder of its own, and then moves up."""
     standby = cluster.standbys()[0]
     data = standby.folder / "postgres"
     cluster.primary().sql("CREATE TABLE large AS SELECT md5(i::text) FROM generate_series(1, 2000000) i", timeout=300)
@@ -68,9 +68,9 @@ def test_interrupted_clone_into_an_empty_volume_begins_again(cluster):
     cluster.primary().sql("CREATE TABLE large AS SELECT md5(i::text) FROM generate_series(1, 2000000) i", timeout=300)
     standby.wipe("postgres")
     standby.start()
-    wait_until("the first file of the clone arrives", (data / "backup_label").exists, step=0.02)
+    wait_until("the first file of the clone arrives", (data / ".new/backup_label").exists, step=0.02)
     standby.kill()
-    assert not (data / "global/pg_control").exists(), "the node was killed too late"
+    assert not (data / ".new/global/pg_control").exists() and not (data / "global/pg_control").exists(), "the node was killed too late"
     standby.start()
     cluster.wait_streaming()
     wait_until("the clone has all rows", lambda: standby.sql("SELECT count(*) FROM large") == 2000000)

@@ -10,10 +10,6 @@ from fluxpg.contract import PRIMARY_MOVES, SET_ASIDE, UNFINISHED
 KEPT = {SET_ASIDE, "lost+found"}
 
 
-def has_kept_entries(path: str) -> bool:
-    return any(os.path.lexists(os.path.join(path, name)) for name in KEPT)
-
-
 def database_entries(path: str) -> list[str]:
     return [name for name in os.listdir(path) if name not in KEPT]
 
@@ -86,13 +82,17 @@ def environment_for_recovery(postgresql: Any) -> dict[str, str]:
 
 
 def clone_target(path: str) -> str:
-    """pg_basebackup needs an empty directory. It must refuse one that still has a database, because `.new` would mark that for deletion."""
-    return os.path.join(path, UNFINISHED) if has_kept_entries(path) and not database_entries(path) else path
+    """`.new`, so that fluxpgd does not take half a clone for a database.
+
+    But pg_basebackup must refuse a directory that still has a database, because `.new` would mark that for deletion.
+    """
+    return path if os.path.isdir(path) and database_entries(path) else os.path.join(path, UNFINISHED)
 
 
 def finish_clone(target: str, path: str) -> None:
     if target == path:
         return
+    shutil.rmtree(os.path.join(path, "pg_tblspc"), ignore_errors=True)  # see clone.link_tablespaces
     for name in database_entries(target):
         os.rename(os.path.join(target, name), os.path.join(path, name))
     mark_finished(path)
