@@ -98,6 +98,12 @@ first-start:
     - containers/test_first_start.py
     - containers/test_import.py::test_habits_*
 
+clones:
+  code: [database/patroni/fluxpg_patroni/clone.py, database/patroni/patches/27-clone.patch]
+  uses: [database/patroni/fluxpg_patroni/data_directory.py, database/patroni/patches/03-data-directory.patch,
+         supervisor/daemon/health/progress.*, supervisor/daemon/os/disk.*]
+  tests: [containers/healing/test_clones.py, containers/test_database.py::test_interrupted_clone_*]
+
 repair:
   code:
     - database/extension/process_log.c

@@ -29,6 +29,7 @@ def test_status_names_lag_settings_and_a_clone(cluster):
     edit_config(primary, default_transaction_read_only=None)
     wait_until("the health check passes", lambda: passes_health_check(observer))
 
+    primary.sql("CREATE TABLE noise AS SELECT sha512(int8send(n)) FROM generate_series(1, 400000) n")  # compression cannot shorten it
     with narrow_link(primary, "16mbit"):
         primary.exec("patronictl", "reinit", "--force", "shop", other.name)
         wait_until("the clone shows its progress",

@@ -1,0 +1,17 @@
+import shutil
+from unittest import mock
+
+from fluxpg_patroni import clone
+from stage import Stage, until
+
+
+class Compression(Stage):
+    def test_speed_of_the_link_chooses_the_method(self):
+        program = self.b.postgresql.cancellable
+        self.p.sql("INSERT INTO t VALUES (1)")
+        for fast_link_ms, option in ((0, "--compress=server-zstd:1"), (60000, "--compress=server-lz4")):
+            self.b.crash()
+            shutil.rmtree(self.b.postgresql.data_dir)
+            with mock.patch.object(clone, "FAST_LINK_MS", fast_link_ms), mock.patch.object(program, "call", wraps=program.call) as call:
+                until(lambda: self.b.rows() == 1, self.p, self.b)
+            self.assertIn(option, [word for each in call.call_args_list for word in each.args[0]])
