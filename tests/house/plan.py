@@ -86,6 +86,7 @@ READERS = {
     "supervisor/daemon/observe/logs/assembler.cpp": "Python",
     "supervisor/daemon/observe/webhook.cpp": "curl",
     "supervisor/daemon/postgres/patroni_client.cpp": "Patroni",
+    "database/patroni/fluxpg_patroni/clone.py": "Patroni",
 }
 
 MAX_FILE_LINES = 400

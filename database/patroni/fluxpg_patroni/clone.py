@@ -11,8 +11,8 @@ from psycopg2.extensions import make_dsn
 
 logger = logging.getLogger(__name__)
 
-# zstd sends a fifth less than lz4, but a primary whose processor is busy packs only about 200 Mbit/s with it.
-SAMPLE_BYTES, FAST_LINK_MS = 2_000_000, 80
+# That is 100 Mbit/s. zstd sends a fifth less than lz4, but a busy primary cannot keep a much faster link full with it.
+SAMPLE_BYTES, FAST_LINK_MS = 2_000_000, 160
 # The source's kernel answers keepalives however slow the clone is. A minute lets a large clone outlast a short outage, and is less
 # than fluxpgd waits before it restarts Patroni.
 TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 10, "keepalives_interval": 5, "tcp_user_timeout": 60000}

@@ -6,6 +6,7 @@ It replaces these functions of ours, so that suite does not exercise them:
 - All of last_settings and auto_conf: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of server messages: some tests replace `open`.
 - The mark of a rewind: some tests have no data directory.
+- The questions before a clone, and the move of its files: the mock of pg_basebackup makes no folder, and counts its calls.
 
 Also, passwords are not hashed, a postmaster has no consumers or sessions to end, and the check right after Ha.acquire_lock always finds
 the key.
@@ -17,7 +18,7 @@ import psycopg2.extensions
 import pytest
 from fluxpg import rewinding
 from fluxpg.contract import UNFINISHED
-from fluxpg_patroni import auto_conf, election, last_settings, planned_stop, server_messages, timelines, wal_end
+from fluxpg_patroni import auto_conf, clone, data_directory, election, last_settings, planned_stop, server_messages, timelines, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
 from patroni.ha import Ha
 
@@ -60,6 +61,8 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
     monkeypatch.setattr(auto_conf.Mover, "step", Mock())
+    monkeypatch.setattr(clone.Clone, "_ask", lambda *_: "")
+    monkeypatch.setattr(data_directory, "finish_clone", Mock())
     monkeypatch.setattr(planned_stop, "see_stop_through", Mock())
     monkeypatch.setattr(planned_stop, "is_for_upgrade", lambda: False)
     monkeypatch.setattr(rewinding, "begin", Mock())
