@@ -7,6 +7,7 @@ endfunction()
 
 bench(LargeDatabase 7200 large_database.py)
 bench(DistantBucket 3600 distant_bucket.py)
+bench(Cloning 1800 cloning.py)
 bench(KilledNode 1500 detection.py killed)
 bench(VanishedNode 900 detection.py vanished)
 bench(Import 1800 importing.py)
