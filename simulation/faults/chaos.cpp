@@ -112,6 +112,11 @@ void stay_by_hand(Simulation& sim) {
   }
 }
 
+// Without a majority, nobody can end a pause.
+bool pause_holds_recovery(const Simulation& sim) {
+  return sim.cluster() != nullptr && sim.cluster()->keys.contains(record::paused_key(kApp));
+}
+
 void end_faults(Simulation& sim, const Chaos& chaos) {
   end_all_faults(sim);
   for (std::size_t i = 0; i < chaos.nodes; ++i) {
@@ -197,6 +202,8 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
   sim.at(minutes(5), [&sim, until = sim.now() + chaos.settle] {
     stay_by_hand(sim);
     rejoin_by_hand(sim, until);
+    if (pause_holds_recovery(sim))
+      recover_by_hand(sim, until);
   });
   const bool settled =
       sim.run_until([&] { return sim.over() || unsettled(sim, chaos).empty(); }, chaos.settle);

@@ -83,8 +83,12 @@ supervisor::RepositorySeen Simulation::look_at_repository(std::size_t index) {
   watch.renewed = renewed;
   watch.looked = now();
   const Duration lasts = watch.has_changed ? kRenewedClaimLasts : kClaimLasts;
-  return {State::kBackups, "", watch.has_changed, watch.since + lasts - now(),
-          replication_ ? replication_->end_of(repository_.wal) : supervisor::CopySeen{}};
+  return {State::kBackups,
+          "",
+          watch.has_changed,
+          watch.since + lasts - now(),
+          replication_ ? replication_->end_of(repository_.wal) : supervisor::CopySeen{},
+          repository_.system_id};
 }
 
 bool Simulation::restore_database(std::size_t index) {

@@ -131,13 +131,16 @@ void Invariants::saw(std::size_t host, const supervisor::Action& action) {
       check_call(host, removal->id);
   } else if (const auto* send = std::get_if<supervisor::Send>(&action)) {
     const auto* news = std::get_if<gossip::Sync>(&send->message);
-    const auto is_surplus = [news](const gossip::Rumor& rumor) {
-      return rumor.id == news->from && rumor.info &&
-             supervisor::standing_of(*rumor.info) == supervisor::Standing::kSurplus;
+    const auto announces = [news](supervisor::Standing standing) {
+      return news != nullptr && std::ranges::any_of(news->members, [&](const gossip::Rumor& rumor) {
+               return rumor.id == news->from && rumor.info &&
+                      supervisor::standing_of(*rumor.info) == standing;
+             });
     };
-    if (news != nullptr && std::ranges::any_of(news->members, is_surplus))
+    if (announces(supervisor::Standing::kSurplus))
       sim_.host(host).was_surplus = true;
-    UNREACH
+    if (announces(supervisor::Standing::kUnreachable))
+      sim_.host(host).was_unreachable = true;
   } else if (std::holds_alternative<supervisor::RunPatroni>(action)) {
     if (seen_.cluster() == nullptr)
       sim_.violate("patroni-after-founding",

@@ -342,9 +342,11 @@ void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t rev
   }
 
   const std::size_t all = joined(wanted, node.names).size();
-  const SyncKey next{
-      host, wanted, wanted.empty() ? 0 : all - std::min({node.needed, wanted_confirmations(), all}),
-      sync.timeline};
+  // Where the standbys suffice, /sync already allows for fewer confirmations.
+  std::size_t quorum = all - std::min({node.needed, wanted_confirmations(), all});
+  if (quorum >= wanted.size())
+    quorum = all - std::min(node.needed, all);
+  const SyncKey next{host, wanted, wanted.empty() ? 0 : quorum, sync.timeline};
   const auto lags = [&node](std::size_t i) { return node.senders.at(i).flushed < node.answered; };
   const bool covered = static_cast<std::size_t>(std::ranges::count_if(wanted, lags)) <= next.quorum;
   const bool safe =

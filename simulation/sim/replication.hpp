@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "simulation/sim/commit_check.hpp"
+#include "simulation/sim/commits/commit_check.hpp"
 #include "simulation/sim/patroni_keys.hpp"
 #include "simulation/sim/upgrade/upgrading.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
@@ -403,7 +403,7 @@ class Replication {
   void lead(std::size_t host, const SyncKey& sync);
   void open_for_writes(std::size_t host);
 
-  // losses.cpp: the invariants about going on without a node.
+  // commits/losses.cpp: the invariants about going on without a node.
   bool may_be_given_up(std::size_t host) const;
   bool was_dispensable(std::size_t host) const;
   void check_going_alone(std::size_t host, const HostSet& standbys);

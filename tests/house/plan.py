@@ -80,7 +80,7 @@ READERS = {
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
                      *(TOOLS + name + ".py" for name in ("backup/restore_test", "backup/records", "backup/recovery", "importing/errors",
                                                          "importing/following", "importing/node", "importing/schema", "upgrade/programs",
-                                                         "upgrade/rehearsal", "common/refusals"))], "PostgreSQL and its programs"),
+                                                         "upgrade/rehearsal", "common/refusals", "copy_end"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
     "supervisor/daemon/observe/logs/assembler.cpp": "Python",

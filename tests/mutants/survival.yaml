@@ -245,7 +245,39 @@
   test: supervisor_test WithoutProof.FurthestCopyMayBeInTheBackups
   changes:
     - file: supervisor/core/observation/best_copy.cpp
-      text: std::pair(backups->end.timeline, backups->end.lsn) > end_of(*furthest->remains)
+      text: end_of(*furthest->remains) >= end_of(end)
+      becomes: true
+
+- name: restores-another-database
+  what: takes the backups of an earlier database for a copy
+  test: supervisor_test WithoutProof.BackupsOfAnotherDatabaseAreNoCopy
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: backups.database != own
+      becomes: false
+
+- name: ignores-unread-backups
+  what: chooses the best copy before it knows where the backups end
+  test: supervisor_test WithoutProof.BackupsGetAnHourToBeRead
+  changes:
+    - file: supervisor/core/observation/best_copy.cpp
+      text: if (`are_still_read(*backups)`)
+      becomes: false
+
+- name: ends-a-slow-restore
+  what: goes on from an older copy although the restore may still succeed
+  test: supervisor_test FailingRestore.SlowOrInterruptedOneIsLeftAlone
+  changes:
+    - file: supervisor/core/postgres/database/stalled_election.cpp
+      text: restores_ > kRestoresThatMayFail
+      becomes: restores_ > 0
+
+- name: restores-for-ever
+  what: lets a restore fail for ever beside a copy
+  test: supervisor_test FailingRestore.OlderCopyGoesOnAfterHalfAnHourOfFailures
+  changes:
+    - file: supervisor/core/postgres/database/stalled_election.cpp
+      text: restores_ > kRestoresThatMayFail
       becomes: false
 
 - name: ignores-an-unread-copy
@@ -408,6 +440,14 @@
       text: '!could_elect(observed, cluster)'
       becomes: true
 
+- name: believes-an-empty-list
+  what: starts an old cluster because one backend lists no node
+  test: supervisor_test Successor.EmptyListRulesNoneOut
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: if (all_answer && `has_answer_`)
+      becomes: true
+
 - name: promotes-although-manual
   what: names the best copy although something forbids going on
   test: supervisor_test Stalled.ManualRecoveryHoldsIt
@@ -438,4 +478,12 @@
   changes:
     - file: supervisor/core/etcd/membership/seats.cpp
       text: voters + 1 == wanted
+      becomes: true
+
+- name: failed-look-hides-a-claim
+  what: forgets a renewed claim after one look that fails
+  test: supervisor_test FirstDatabaseTest.FailedLookHidesAClaimOnlyAfterTenMinutes
+  changes:
+    - file: supervisor/core/observation/observer.cpp
+      text: now.boot - past_.backups_seen_at >= kRepositoryIsAway
       becomes: true

@@ -1,5 +1,5 @@
 // The checker must report each way to lose a commit.
-#include "simulation/sim/commit_check.hpp"
+#include "simulation/sim/commits/commit_check.hpp"
 
 #include <gtest/gtest.h>
 

@@ -13,9 +13,9 @@ logger = logging.getLogger(__name__)
 
 # That is 100 Mbit/s. zstd sends a fifth less than lz4, but a busy primary cannot keep a much faster link full with it.
 SAMPLE_BYTES, FAST_LINK_MS = 2_000_000, 160
-# The source's kernel answers keepalives however slow the clone is. A minute lets a large clone outlast a short outage, and is less
-# than fluxpgd waits before it restarts Patroni.
-TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 10, "keepalives_interval": 5, "tcp_user_timeout": 60000}
+# The source's kernel answers keepalives however slow the clone is. Half a minute lets a large clone outlast a short outage, and is well
+# below the time that fluxpgd waits before it restarts Patroni.
+TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 10, "keepalives_interval": 5, "tcp_user_timeout": 30000}
 TABLESPACES = "SELECT oid, pg_catalog.pg_tablespace_location(oid) FROM pg_catalog.pg_tablespace"
 
 

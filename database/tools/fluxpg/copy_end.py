@@ -18,12 +18,20 @@ from .wal_comparison import OwnWal
 SEARCH = 16  # segments in which a commit is looked for
 
 
-def _checkpoint_ms(data: Path) -> int:
-    """On a standby, too, that is the time at which the primary began it."""
-    control = subprocess.run([majors.programs_for(data) / "pg_controldata", data], capture_output=True, text=True,
-                             env={"LC_ALL": "C", "TZ": "UTC"}).stdout
-    found = re.search(r"^Time of latest checkpoint: +(.+)$", control, re.MULTILINE)
-    return calendar.timegm(time.strptime(found[1])) * 1000 if found else 0
+def checkpoint_ms(control: str) -> int:
+    """When a running primary began the last checkpoint, by the output of pg_controldata; 0: it was another kind.
+
+    One of a shutdown or of a crash recovery begins at its own record, and may be much later than the last commit that this node got.
+    """
+    fields = dict(re.findall(r"^(.+?): +(.+)$", control, re.MULTILINE))
+    if fields.get("Latest checkpoint location") == fields.get("Latest checkpoint's REDO location"):
+        return 0
+    return calendar.timegm(time.strptime(fields["Time of latest checkpoint"])) * 1000
+
+
+def _control(data: Path) -> str:
+    program = majors.programs_for(data) / "pg_controldata"
+    return subprocess.run([program, data], capture_output=True, text=True, env={"LC_ALL": "C", "TZ": "UTC"}).stdout
 
 
 def end_of(data: Path) -> CopyEnd:
@@ -33,7 +41,7 @@ def end_of(data: Path) -> CopyEnd:
         return CopyEnd()
     commits = (last_commit_in(own.dump(segment, "--rmgr=Transaction"), segment.timeline) for segment in own.segments[:SEARCH])
     commit = next(filter(None, commits), CopyEnd())
-    return CopyEnd(last.timeline, last.lsn, max(commit.last_commit_ms, _checkpoint_ms(data)))
+    return CopyEnd(last.timeline, last.lsn, commit.last_commit_ms or checkpoint_ms(_control(data)))
 
 
 def main(arguments: list[str]) -> None:

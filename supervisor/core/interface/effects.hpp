@@ -40,11 +40,7 @@ class Effects {
     say(Say::Level::kWarning, std::move(text), event);
   }
 
-  void ask(Purpose purpose, EtcdTarget target, etcd::Call call, Duration deadline) {
-    const RequestId id = number();
-    pending_.emplace(id, purpose);
-    push(AskEtcd{id, std::move(target), std::move(call), deadline});
-  }
+  void ask(Purpose purpose, EtcdTarget target, etcd::Call call, Duration deadline);
   void ask_own(Purpose purpose, etcd::Call call, Duration deadline) {
     ask(purpose, EtcdTarget{}, std::move(call), deadline);
   }

@@ -44,7 +44,9 @@ struct RepositorySeen {
   // For kBackups. The cluster that has made them renews a claim there while it runs.
   bool claim_was_renewed = false;  // since this node's first look
   Duration claim_lasts = {};       // from this look on, if it is not renewed again
-  CopySeen end = {};               // what a restore would bring
+  // What a restore would bring; nullopt: that is still being read.
+  std::optional<CopySeen> end = {};
+  std::string database = {};  // its system identifier; empty: unknown
 };
 
 // What the Flux API has said about the app's specification, and about its earlier ones.

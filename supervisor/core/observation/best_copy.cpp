@@ -8,7 +8,10 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-auto end_of(const gossip::Remains& copy) {
+// Backups that cannot be read must not hold up the other copies for ever.
+constexpr Duration kBackupsAreReadWithin = minutes(60);
+
+auto end_of(const auto& copy) {
   return std::pair(copy.timeline, copy.lsn);
 }
 
@@ -39,6 +42,20 @@ bool is_behind_our_cluster(const Observation& observed, const gossip::NodeInfo& 
 bool copy_is_at_hand(const Observation& observed, const NamedNode& node) {
   const NamedNode bearer = bearer_of(observed, node.name);
   return bearer.id && observed.alive(bearer.id) && !observed.info(bearer.id)->system_id.empty();
+}
+
+// The repository's path may have been used by an earlier database.
+bool is_other_database(const Observation& observed, const RepositorySeen& backups,
+                       const BestCopy& on_nodes) {
+  const std::string& own =
+      on_nodes.furthest == nullptr ? observed.view.database() : on_nodes.furthest->system_id;
+  return !own.empty() && !backups.database.empty() && backups.database != own;
+}
+
+// The claim's time goes on falling after it has run out.
+bool are_still_read(const RepositorySeen& backups) {
+  return !backups.end && backups.claim_lasts <= Duration{} &&
+         backups.claim_lasts > -kBackupsAreReadWithin;
 }
 
 SurvivalWait wait_without_copy(const Observation& observed) {
@@ -146,13 +163,10 @@ std::vector<NamedNode> lost_holders(const Now& now, const Observation& observed)
   return lost;
 }
 
-Expected<BestCopy, SurvivalWait> best_copy(const Now& now, const Observation& observed) {
+Expected<BestCopy, SurvivalWait> best_copy_on_nodes(const Now& now, const Observation& observed) {
   const std::string& database = observed.view.database();
   BestCopy result;
-  const gossip::NodeInfo* furthest = nullptr;
-  bool has_empty_node = false;
   for (const gossip::NodeInfo* node : nodes_at_hand(observed)) {
-    has_empty_node = has_empty_node || node->system_id.empty();
     if (node->system_id.empty() || (!database.empty() && node->system_id != database))
       continue;
     if (!node->remains)
@@ -160,23 +174,33 @@ Expected<BestCopy, SurvivalWait> best_copy(const Now& now, const Observation& ob
     if (node->remains->timeline == 0)
       continue;
     result.holders.push_back(node->name);
-    if (furthest == nullptr || end_of(*node->remains) > end_of(*furthest->remains))
-      furthest = node;
+    if (result.furthest == nullptr || end_of(*node->remains) > end_of(*result.furthest->remains)) {
+      result.furthest = node;
+      result.loss = {node->remains->complete_until_ms, unix_ms(now.wall), node->name};
+    }
   }
   std::ranges::sort(result.holders);
-
-  const std::optional<RepositorySeen>& backups = observed.past.backups;
-  const bool backups_are_further =
-      backups && (furthest == nullptr ||
-                  std::pair(backups->end.timeline, backups->end.lsn) > end_of(*furthest->remains));
-  if (backups_are_further && !has_empty_node)
-    return unexpected<SurvivalWait>(survival_wait::EmptyNode{});
-  if (backups_are_further)
-    return BestCopy{{}, {unix_ms(backups->end.last_commit), unix_ms(now.wall)}};
-  if (furthest == nullptr)
-    return unexpected(wait_without_copy(observed));
-  result.loss = {furthest->remains->complete_until_ms, unix_ms(now.wall), furthest->name};
   return result;
+}
+
+Expected<BestCopy, SurvivalWait> best_copy(const Now& now, const Observation& observed) {
+  auto on_nodes = best_copy_on_nodes(now, observed);
+  if (!on_nodes)
+    return on_nodes;
+  const gossip::NodeInfo* furthest = on_nodes->furthest;
+  const std::optional<RepositorySeen>& backups = observed.past.backups;
+  if (!backups || is_other_database(observed, *backups, *on_nodes))
+    return furthest == nullptr ? unexpected(wait_without_copy(observed)) : on_nodes;
+  if (are_still_read(*backups))
+    return unexpected<SurvivalWait>(survival_wait::LookAtBackups{});
+
+  const CopySeen end = backups->end.value_or(CopySeen{});
+  if (furthest != nullptr && end_of(*furthest->remains) >= end_of(end))
+    return on_nodes;
+  const auto is_empty = [](const gossip::NodeInfo* node) { return node->system_id.empty(); };
+  if (std::ranges::none_of(nodes_at_hand(observed), is_empty))
+    return unexpected<SurvivalWait>(survival_wait::EmptyNode{});
+  return BestCopy{{}, {unix_ms(end.last_commit), unix_ms(now.wall)}};
 }
 
 // /sync names lost nodes, and Patroni would wait for their votes. Without that key, the first
@@ -195,6 +219,12 @@ std::vector<etcd::Write> writes_for(const BestCopy& copy, const std::string& app
   for (const char* name : {"initialize", "status", "history", "failover"})
     writes.emplace_back(etcd::Delete{record::patroni_prefix(app) + name});
   return writes;
+}
+
+etcd::Txn note_of(const record::Loss& loss, const std::string& app) {
+  const std::string key = record::loss_key(app, loss);
+  return {{{etcd::Compare::What::kCreateRevision, key, 0}},
+          {etcd::Put{key, record::to_json(loss), {}}}};
 }
 
 }  // namespace fluxpg::supervisor

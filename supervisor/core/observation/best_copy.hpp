@@ -18,6 +18,7 @@ struct BestCopy {
   // The live nodes with a copy, which elect the furthest one. Empty: the backups are restored.
   std::vector<std::string> holders;
   record::Loss loss;
+  const gossip::NodeInfo* furthest = nullptr;  // of the holders
 };
 
 // This node and the live ones, without twins and those that have left.
@@ -40,9 +41,13 @@ std::optional<SurvivalWait> wait_for_lost_nodes(const Now& now, const Observatio
 // it has known, and whose copy is not at hand.
 std::vector<NamedNode> lost_holders(const Now& now, const Observation& observed);
 
+// Without the backups, so there may be no holder.
+Expected<BestCopy, SurvivalWait> best_copy_on_nodes(const Now& now, const Observation& observed);
 Expected<BestCopy, SurvivalWait> best_copy(const Now& now, const Observation& observed);
 // Makes Patroni go on from that copy, and tells of the loss. `old_sync` is the value of /sync.
 std::vector<etcd::Write> writes_for(const BestCopy& copy, const std::string& app,
                                     const std::string& old_sync);
+// Tells of a loss, unless another node has done so.
+etcd::Txn note_of(const record::Loss& loss, const std::string& app);
 
 }  // namespace fluxpg::supervisor

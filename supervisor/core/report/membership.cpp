@@ -86,7 +86,7 @@ struct CauseWords {
   std::string operator()(const cause::HasCaughtUp& it) const {
     if (it.count.voters < it.count.seats)
       return voters_of_seats(it.count) + " voters, and it has caught up";
-    return "it has caught up, and takes over from a surplus voter";
+    return "it has caught up, and takes over from a surplus or unreachable voter";
   }
   std::string operator()(const cause::Joins& it) const {
     if (it.count.voters < it.count.seats)

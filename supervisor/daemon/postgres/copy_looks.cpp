@@ -24,6 +24,16 @@ supervisor::CopySeen copy_from(const nlohmann::json& said) {
   return {said.at("timeline"), said.at("lsn"), wall_from_unix_ms(said.at("last_commit_ms"))};
 }
 
+RepositorySeen backups_from(const nlohmann::json& said) {
+  RepositorySeen seen{.state = RepositorySeen::State::kBackups,
+                      .claim_was_renewed = said.at("claim_was_renewed"),
+                      .claim_lasts = seconds(said.at("claim_lasts").get<std::int32_t>()),
+                      .database = said.value("database", "")};
+  if (said.contains("end"))
+    seen.end = copy_from(said.at("end"));
+  return seen;
+}
+
 }  // namespace
 
 RepositorySeen repository_from(const std::string& output) {
@@ -35,9 +45,7 @@ RepositorySeen repository_from(const std::string& output) {
     if (said.at("holds") == "nothing")
       return {State::kEmpty};
     if (said.at("holds") == "backups")
-      return {State::kBackups, "", said.at("claim_was_renewed"),
-              seconds(said.at("claim_lasts").get<std::int32_t>()),
-              said.contains("end") ? copy_from(said.at("end")) : supervisor::CopySeen{}};
+      return backups_from(said);
     return {State::kNoBackup, said.at("why")};
   } catch (const nlohmann::json::exception&) {
     return {State::kUnknown, last.empty() ? "it does not answer" : as_one_line(last)};

@@ -1,6 +1,10 @@
 """Copies of the database are lost, and the cluster goes on from the best one that is left."""
+import re
+import time
+
 from cluster import QUICK, QUICK_REPAIRS
 from stores import archive, folder_store, numbers, start_with_backup, wait_for_status
+from test_commits import replication_into
 from waiting import wait_until
 from witnesses import says, wait_for_write
 
@@ -28,6 +32,7 @@ def test_backups_win_over_an_older_copy(make_cluster):
     assert "commits after 20" in said
     assert numbers(cluster.wait_streaming()) == [1, 2]
     assert numbers(older) == [1, 2]
+    assert "clones the primary again" not in older.log()
     key = said.partition("etcdctl del ")[2].split()[0]
     wait_until("an event tells of it", lambda: "may be missing" in older.ctl("events").stdout)
     older.exec("etcdctl", "del", key)
@@ -39,12 +44,12 @@ def test_former_primary_keeps_its_commits_after_a_forced_failover(make_cluster):
     old, standbys = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     for node in standbys:
-        node.exec("sh", "-c", "kill -STOP $(psql -U postgres -Atc 'SELECT pid FROM pg_stat_wal_receiver')")
+        replication_into(node, works=False)
     wait_until("the primary commits alone", lambda: "one-disk" in codes(old))
     old.sql("INSERT INTO t VALUES (1)")
     old.kill()
     for node in standbys:
-        node.exec("pkill", "-KILL", "-f", "^postgres: .*walreceiver")
+        replication_into(node, works=True)
     wait_for_status(standbys[0], "RECOVERY=manual")
     wait_until("the operator promotes it", lambda: standbys[0].exec("patronictl", "failover", "--candidate", standbys[0].name, "--force")
                and standbys[0].is_primary(), step=5)
@@ -68,3 +73,31 @@ def test_half_a_rewind_counts_as_no_copy(make_cluster):
     wait_for_write(whole)
     assert cluster.wait_streaming([half, whole]) is whole
     assert says(half, f"the copy of {whole.name}") and primary not in cluster.running()
+
+
+def test_former_primary_dates_its_copy_by_its_last_commit(make_cluster):
+    cluster = make_cluster(prepared=True, settings=SETTINGS)
+    old, others = cluster.wait_healthy(), cluster.standbys()
+    old.sql("CREATE TABLE t (n bigint)")
+    old.kill()
+    lost_at = cluster.primary(others).sql("INSERT INTO t VALUES (1) RETURNING extract(epoch FROM now())")
+    time.sleep(35)  # its crash recovery is later than that commit by more than the margin of the announcement
+    cluster.kill(*others)
+    for node in others:
+        node.wipe("postgres")
+    cluster.start(*cluster.nodes)
+    wait_until("the old copy goes on", old.is_primary, timeout=300)
+    said = wait_until("the loss is announced", lambda: "commits-may-be-lost" in codes(old) and old.ctl("status").stdout)
+    assert 0 < int(re.search(r"/recoveries/(\d+)", said)[1]) < lost_at
+
+
+def test_nodes_that_were_down_say_that_a_replaced_one_may_have_gone_on(make_cluster):
+    cluster = make_cluster(prepared=True, settings=SETTINGS)
+    primary, (standby, _) = cluster.wait_healthy(), cluster.standbys()
+    cluster.kill()
+    time.sleep(25)  # twice the absence window
+    listed = [primary, standby, cluster.add()]
+    cluster.list(listed)
+    cluster.start(*listed)
+    wait_for_write(cluster.wait_streaming(listed))
+    wait_for_status(standby, "[commits-may-be-lost]")

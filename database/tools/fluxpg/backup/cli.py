@@ -23,6 +23,7 @@ For supervisord and Patroni:
 
 For fluxpgd:
   backup look [--first]     what the repository holds, while there is no primary. --first forgets the earlier looks
+  backup look --end         notes for the next looks how far a restore would come
   backup give-up-wal        discards the WAL that the repository does not take, because the disk needs the space
   backup make-dump          makes a nightly dump
   backup copy-dump TIME     copies one from another node
@@ -51,7 +52,7 @@ VERBS: dict[str, Verb] = {
     "run": service.run, "restore": restore.restore, "check": commands.check, "prove": restore_test.run,
     "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
     "give-up-wal": lambda _: wal_queue.make_room(settings.WAL), "activate": commands.activate, "take-over": commands.take_over,
-    "look": reach.look, "look --first": functools.partial(reach.look, is_first=True),
+    "look": reach.look, "look --first": functools.partial(reach.look, is_first=True), "look --end": reach.read_end,
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 ON_A_NODE = Path(SUPERVISOR_SOCKET)
 

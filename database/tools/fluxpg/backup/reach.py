@@ -4,6 +4,7 @@ import json
 import math
 import os
 import re
+import subprocess
 import time
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -12,7 +13,7 @@ from ..common import cluster, majors
 from ..common.text import some, utc
 from ..common.wal import CopyEnd
 from . import eras, store, writer
-from .claim import Claim, is_silent_long_enough, time_left
+from .claim import RENEW, Claim, Watch, time_left
 from .eras import Era
 from .errors import Failed, Superseded, Unavailable
 from .inventory import Inventory
@@ -22,7 +23,8 @@ from .settings import AS_OF, CONF, DATA, HOME, SOURCE, Settings
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
-END = HOME / "backup-end"  # of `backup look`
+WRITER_HAS_STOPPED = RENEW + 5  # seconds of silence after which that is likely
+END = HOME / "backup-end"  # of `backup look --end`
 
 
 class Source(NamedTuple):
@@ -113,39 +115,55 @@ def _require_writable(folder: Path) -> None:
 
 
 def _is_own(claim: Claim | None) -> bool:
-    """A primary that has lost its majority renews the claim for a while. That says nothing about other nodes."""
+    """A primary that has lost its majority renews the claim for a while, and a restored one takes it before it is complete.
+
+    Neither says anything about other nodes.
+    """
     return claim is not None and claim.by == cluster.patroni().get("name") and (DATA / "PG_VERSION").exists()
 
 
-def _end(own: Settings, sign: str) -> dict[str, int]:
-    """It is read once for each state of the repository, because that lists all WAL."""
-    with contextlib.suppress(OSError, ValueError):
-        if (known := json.loads(END.read_text()))["sign"] == sign:
-            return dict(known["end"])
+def read_end(own: Settings) -> None:
+    """Notes how far a restore would come. That lists all WAL, and may take minutes."""
+    noted: dict[str, Any] = {"sign": writer.look(Watch()).sign, "end": CopyEnd()._asdict(), "database": ""}
     try:
         source = find(own, CONF)
-        end = store.end_of(source.stanza, source.way)._asdict()
+        noted.update(end=store.end_of(source.stanza, source.way)._asdict(), database=str(source.inventory.database))
     except Unavailable:
         raise
     except Failed:  # a restore tells what is wrong
-        end = CopyEnd()._asdict()
-    with contextlib.suppress(OSError):
-        END.write_text(json.dumps({"sign": sign, "end": end}))
-    return end
+        pass
+    END.write_text(json.dumps(noted))
 
 
-def _backups(own: Settings) -> dict[str, Any]:
+def _noted_end(sign: str) -> dict[str, Any]:
+    """Empty if the repository has changed since."""
+    with contextlib.suppress(OSError, ValueError):
+        noted = dict(json.loads(END.read_text()))
+        if noted.pop("sign") == sign:
+            return noted
+    return {}
+
+
+def _begin_to_read_end() -> None:
+    """The looks go on meanwhile, because a gap between them begins the watch of the claim anew."""
+    subprocess.Popen(["flock", "--nonblock", f"{END}.lock", "timeout", "1h", "backup", "look", "--end"], start_new_session=True,
+                     stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def _backups() -> dict[str, Any]:
     before = writer.kept_watch(writer.WATCH_BEFORE_RESTORE)
     found = writer.look(before)
-    watch = before.after("own", found.looked) if _is_own(writer.read_claim()) else found
+    watch = before.after(before.sign or found.sign, found.looked) if _is_own(writer.read_claim()) else found
     writer.keep_watch(watch, writer.WATCH_BEFORE_RESTORE)
-    said = {"holds": "backups", "claim_was_renewed": watch.seen, "claim_lasts": math.ceil(time_left(watch))}
-    return {**said, "end": _end(own, found.sign)} if is_silent_long_enough(watch) else said
+    end = _noted_end(found.sign)
+    if not end and watch.silence > WRITER_HAS_STOPPED:
+        _begin_to_read_end()
+    return {"holds": "backups", "claim_was_renewed": watch.seen, "claim_lasts": math.ceil(time_left(watch)), **end}
 
 
 def _contents(own: Settings) -> dict[str, Any]:
     if any(store.backups_in(Stanza(CONF, name)) for name in store.stanzas(CONF)):
-        return _backups(own)
+        return _backups()
     if store.has_only_deleted_files(CONF):
         return {"holds": "traces", "why": _why_empty(own, CONF)}
     if not store.is_provably_empty(CONF):

@@ -96,11 +96,9 @@ class Recovery:
         with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.stanza, self.data, way.segments)) as feed:
             patience.persist(self.stanza, lambda: self._copy(way, scratch), self.wait, lambda: size_of(self.data))
             self.before_replay()
-            placeholders = self._write_histories(store, way.timeline)
+            self._write_histories(store, way.timeline)
             self.doing = lambda: f"replaying WAL file {min(feed.position + 1, len(way.segments))} of {len(way.segments)} at most"
             outcome = self._replay(feed, way, target)
-            for file in placeholders:
-                file.unlink()
             before_drop = self._undo_drops(feed, "recovery_target_time" in target)
         if not before_drop:
             return outcome
@@ -149,16 +147,17 @@ class Recovery:
             print(f"The restore waits for the repository, and keeps what it has: {error}", flush=True)
         self.beat()
 
-    def _write_histories(self, store: Inventory, target: int) -> list[Path]:
-        """PostgreSQL gives the new timeline the first number without a history file. Placeholders keep it off the store's numbers."""
+    def _write_histories(self, store: Inventory, target: int) -> None:
+        """PostgreSQL gives the new timeline the first number without a history file. Placeholders keep it off the store's numbers.
+
+        They stay, because a node with an older copy fetches the history of every number up to the primary's.
+        """
         wal = self.data / "pg_wal"
         for timeline in set(store.lineages[target].parts) - {1}:
             (wal / history_name(timeline)).write_text(format_history(timeline, store.forks))
         taken = max([*store.lineages, *store.histories, self.taken]) + LEFT_TO_OTHERS
-        placeholders = [wal / history_name(timeline) for timeline in range(target + 1, taken + 1)]
-        for file in placeholders:
-            file.touch()
-        return placeholders
+        for timeline in range(target + 1, taken + 1):
+            (wal / history_name(timeline)).touch()
 
     def _replay(self, feed: Feed, way: Plan, target: dict[str, str]) -> Outcome:
         settings = {"restore_command": feed.restore_command(), "recovery_target_timeline": str(way.timeline), **target}

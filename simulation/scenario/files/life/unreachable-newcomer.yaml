@@ -16,5 +16,5 @@ expect:
   - {after: killed, within: 70s, that: {evicted: old}}
 never:
   - that: {primary: node-3}
-  - that: {member: node-3}
+  - {until: 60s, that: {member: node-3}}
   - that: {confirms: node-3}

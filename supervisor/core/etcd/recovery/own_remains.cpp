@@ -77,15 +77,13 @@ void OwnRemains::tell_loss(const Now& now, const Observation& observed, Effects&
     return;
   const record::Loss loss{observed.state.complete_until_ms, unix_ms(now.wall),
                           observed.config.name};
-  const std::string key = record::loss_key(observed.config.app, loss);
-  if (view.losses().contains(key)) {
+  if (view.losses().contains(record::loss_key(observed.config.app, loss))) {
     NodeState next = observed.state;
     next.has_untold_loss = false;
     return out.become(std::move(next));
   }
   tell_at_ = now.boot + kTellLossEvery;
-  out.ask(ViewChange{}, view.voter(), etcd::Txn{{}, {etcd::Put{key, record::to_json(loss), {}}}},
-          kTellLossEvery);
+  out.ask(ViewChange{}, view.voter(), note_of(loss, observed.config.app), kTellLossEvery);
 }
 
 std::optional<gossip::Remains> OwnRemains::remains(const Observation& observed) const {

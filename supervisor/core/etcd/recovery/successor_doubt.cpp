@@ -51,10 +51,10 @@ std::vector<KnownVoter> silent_voters_of(const Now& now, const Observation& obse
 void SuccessorDoubt::take(const Observation& observed, const discovery::Answer& answer,
                           Effects& out) {
   const auto* good = std::get_if<discovery::Good>(&answer);
-  if (good == nullptr && std::get<discovery::Bad>(answer).fault != discovery::Fault::kEmpty)
+  if (good == nullptr)
     return;
   has_answer_ = true;
-  if (observed.state.absence != Absence::kWasDown || good == nullptr)
+  if (observed.state.absence != Absence::kWasDown)
     return;
   const auto is_unknown = [&observed](const discovery::Row& row) {
     return is_stranger(observed, row.address);
@@ -125,11 +125,11 @@ std::optional<SurvivalWait> SuccessorDoubt::judge(const Now& now,
     return survival_wait::List{};
   const bool all_answer =
       silent_rows(now, observed).empty() && silent_voters_of(now, observed).empty();
-  if (all_answer && has_answer_)
-    return std::nullopt;
   if (observed.state.absence == Absence::kWasUnlisted) {
     if (auto silent = wait_for_silent(now, observed))
       return silent;
+  } else if (all_answer && has_answer_) {
+    return std::nullopt;
   }
   return wait_for_claim(now, observed);
 }

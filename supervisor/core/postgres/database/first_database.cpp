@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "supervisor/core/observation/best_copy.hpp"
+
 namespace fluxpg::supervisor {
 
 namespace {
@@ -61,9 +63,10 @@ void FirstDatabase::tell_of_restore(const Now& now, const Observation& observed,
   if (now.boot < tell_at_ || !observed.past.repository || !observed.view.losses().empty())
     return;
   tell_at_ = now.boot + kTellRestoreEvery;
-  const record::Loss loss{unix_ms(observed.past.repository->end.last_commit), unix_ms(now.wall)};
-  const etcd::Put note{record::loss_key(observed.config.app, loss), record::to_json(loss), {}};
-  out.ask(ViewChange{}, observed.view.voter(), etcd::Txn{{}, {note}}, kTellRestoreEvery);
+  const CopySeen end = observed.past.repository->end.value_or(CopySeen{});
+  const record::Loss loss{unix_ms(end.last_commit), unix_ms(now.wall)};
+  out.ask(ViewChange{}, observed.view.voter(), note_of(loss, observed.config.app),
+          kTellRestoreEvery);
 }
 
 void FirstDatabase::take_order(Effects& out) {

@@ -102,7 +102,7 @@ TEST(Codec, UnknownVersionAndKindAreRefused) {
   EXPECT_EQ(refusal(frame), DecodeError::kVersion);
   EXPECT_EQ(refusal(std::string("\x94\x03\xc0\xc0\xc0")), DecodeError::kVersion) << "whatever follows";
   frame[1] = 2;
-  for (const char kind : {'\0', '\x0d', '\x7f'}) {
+  for (const char kind : {'\0', '\x0f', '\x7f'}) {
     frame[2] = kind;
     EXPECT_EQ(refusal(frame), DecodeError::kKind);
   }

@@ -48,7 +48,7 @@ def test_stored_claim_keeps_the_keys_of_the_releases(monkeypatch):
     found = writer.read_claim()
     assert (found.returns_to, found.restore_points, found.first_timelines) == ("1", ["noon"], {"noon": 22})
     writer.write_claim(found)
-    assert written == stored
+    assert written == {**stored, "by": ""}
 
 
 def test_store_has_one_writer():

@@ -22,7 +22,10 @@ NodeState example() {
   node.bytes.fill(7);
   state.abandoned_token = "an earlier token";
   state.recovered_from = {0xdef};
-  state.clones_postgres = true;
+  state.clones_postgres = state.must_compare_wal = state.has_met_database = true;
+  state.has_resigned = state.has_untold_loss = true;
+  state.absence = supervisor::Absence::kWasUnlisted;
+  state.complete_until_ms = 1'795'430'550'000;
   state.leave = supervisor::LeaveState{supervisor::LeaveState::Stage::kConsents, 1'795'430'560'000};
   return state;
 }
@@ -38,7 +41,7 @@ std::vector<supervisor::LifeCycle> lives() {
                                          {{{42}, node, "node-1", "198.18.0.11", 0}, {{43}, {}, "node-2", "", 1'800'000'000'000, true}},
                                          {{{44}, node, "node-3", true}, {{45}, {}, ""}},
                                          {0xabc}};
-  const supervisor::RestoreOrder order{{{1}, {2}, "t", {42}, node, {{{42}, node, "node-1"}}, {"198.18.0.12"}, 7, {}}, "token"};
+  const supervisor::RestoreOrder order{{{1}, {2}, "t", {42}, node, {{{42}, node, "node-1"}}, {"198.18.0.12"}, 7, {}}, "token", true};
   const life::Member member{memory, {42}, plan};
   return {life::Unattached{{0xabc}},      life::Promised{plan},       life::Bootstrapping{plan},
           life::Abandoning{plan},         life::Member{memory, {42}}, life::Evicted{memory},

@@ -40,7 +40,7 @@ TEST(EvictionBudget, SmallerAppNeedsNoReplacements) {
   dead.presence = discovery::Presence::kUnlisted;
   MemberFacts live;
   live.alive = true;
-  PlanInput input{{dead, live, live}, {}, {}, 5, 2, false};
+  PlanInput input{{dead, live, live}, {}, {}, {}, 5, 2, false};
   EXPECT_FALSE(plan(input, {}).change);
   input.instances = 3;
   EXPECT_TRUE(plan(input, {}).change);

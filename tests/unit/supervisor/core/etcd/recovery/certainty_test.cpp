@@ -221,10 +221,25 @@ TEST_F(WithoutProof, StrangersRowsAddOneWaitAtMost) {
 
 TEST_F(WithoutProof, FurthestCopyMayBeInTheBackups) {
   core.hears(holder(4, 150)), core.hears(info_of(5));
-  core.past.backups = {.state = RepositorySeen::State::kBackups, .end = {1, 150}};
+  core.past.backups = {.state = RepositorySeen::State::kBackups, .end = CopySeen{1, 150}};
   EXPECT_EQ(best_copy(core.now, core.observed())->loss.source, "n4");
-  core.past.backups->end.lsn = 151;
+  core.past.backups->end->lsn = 151;
   EXPECT_TRUE(best_copy(core.now, core.observed())->holders.empty());
+}
+
+TEST_F(WithoutProof, BackupsOfAnotherDatabaseAreNoCopy) {
+  core.hears(info_of(5));
+  core.past.backups = {.state = RepositorySeen::State::kBackups, .end = CopySeen{1, 900}, .database = "6"};
+  EXPECT_EQ(best_copy(core.now, core.observed())->loss.source, "n1");
+  core.past.backups->database = "7";
+  EXPECT_TRUE(best_copy(core.now, core.observed())->holders.empty());
+}
+
+TEST_F(WithoutProof, BackupsGetAnHourToBeRead) {
+  core.past.backups = {.state = RepositorySeen::State::kBackups, .claim_lasts = -minutes(59)};
+  EXPECT_FALSE(best_copy(core.now, core.observed()));
+  core.past.backups->claim_lasts = -minutes(60);
+  EXPECT_TRUE(best_copy(core.now, core.observed()));
 }
 
 TEST_F(WithoutProof, EachLiveCopyMustBeRead) {

@@ -68,6 +68,22 @@ TEST_F(Successor, RenewedClaimShowsIt) {
   EXPECT_TRUE(keeps_etcd_down());
 }
 
+TEST_F(Successor, EmptyListRulesNoneOut) {
+  core.hears(holder(2)), core.hears(holder(3));
+  returns_after_a_day();
+  doubt.take(core.observed(), discovery::Bad{"server1", discovery::Fault::kEmpty, ""}, core.out);
+  each_step();
+  EXPECT_TRUE(keeps_etcd_down());
+}
+
+TEST_F(Successor, UnlistedClusterAsksTheClaimAlthoughAllItsVotersAnswer) {
+  core.past.repository = core.past.backups = {RepositorySeen::State::kBackups, "", true, minutes(10)};
+  core.hears(holder(2)), core.hears(holder(3));
+  returns_after_a_day();
+  first_answer({2, 3});
+  EXPECT_TRUE(keeps_etcd_down());
+}
+
 TEST_F(Successor, UnlistedNodeThatHearsNoListedOneStops) {
   core.host.etcd.state = Process::State::kRunning;
   core.hears(holder(2));

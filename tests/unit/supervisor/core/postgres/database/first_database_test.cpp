@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/patroni.hpp"
 #include "supervisor/core/report/first_database.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
@@ -141,13 +142,27 @@ TEST_F(FirstDatabaseTest, DatabaseThatIsStillBeingMadeIsNotRemembered) {
 TEST_F(FirstDatabaseTest, OneLookRunsAtATime) {
   settings.has_repository = true;
   tick();
-  tick();
-  EXPECT_EQ(core.done<LookAtRepository>().size(), 1U);
-  first.look_has_ended(core.now);
-  core.pass(seconds(5));
-  core.read();
-  tick();
-  EXPECT_EQ(core.done<LookAtRepository>().size(), 1U);
+  ASSERT_TRUE(first.needs_look());
+  Observer observer(core.config, core.signing, core.persistent, info_of(1), 1, core.now);
+  const auto looks_after = [&](Duration time) {
+    core.pass(time);
+    observer.look_at_repository(core.now, true, core.out);
+    return core.done<LookAtRepository>().size();
+  };
+  EXPECT_EQ(looks_after(seconds(0)), 1U);
+  EXPECT_EQ(looks_after(seconds(60)), 0U);
+  observer.take(core.now, RepositorySeen{});
+  EXPECT_EQ(looks_after(seconds(5)), 1U);
+}
+
+TEST_F(FirstDatabaseTest, FailedLookHidesAClaimOnlyAfterTenMinutes) {
+  Observer observer(core.config, core.signing, core.persistent, info_of(1), 1, core.now);
+  observer.take(core.now, RepositorySeen{Holds::kBackups, "", true, minutes(10)});
+  for (const bool is_known : {true, false}) {
+    core.pass(minutes(5));
+    observer.take(core.now, RepositorySeen{});
+    EXPECT_EQ(observer.observed(core.now).past.backups.has_value(), is_known);
+  }
 }
 
 TEST_F(FirstDatabaseTest, PatroniFollowsTheChoice) {

@@ -29,9 +29,9 @@ class Stalled : public LossTest {
 };
 
 TEST_F(Stalled, BestCopyGoesOnAfterHalfAnHourAndSaysSo) {
-  flux_lists({1, 2, 3}, minutes(32));
+  flux_lists({1, 2, 3}, minutes(31));
   EXPECT_FALSE(has_gone_on());
-  flux_lists({1, 2, 3}, seconds(30));
+  flux_lists({1, 2, 3}, seconds(90));
   EXPECT_EQ(core.etcd.keys.at(record::patroni_sync_key("app")).value, record::unanimous_sync({"n1"}));
   ASSERT_EQ(core.view.losses().size(), 1U);
   EXPECT_EQ(core.view.losses().begin()->second.source, "n1");
@@ -53,6 +53,48 @@ TEST_F(Stalled, NewLeaderKeyHoldsIt) {
   core.etcd.put(record::patroni_prefix("app") + "leader", "n8");
   flux_lists({1, 2, 3}, minutes(40));
   EXPECT_FALSE(has_gone_on());
+}
+
+// The backups were further than the copy of n1, and the empty nodes restore them.
+class FailingRestore : public Stalled {
+ protected:
+  FailingRestore() {
+    core.past.backups = {.state = RepositorySeen::State::kBackups, .end = CopySeen{1, 900}};
+    keys.sync_primary = record::kLostPrimary;
+    keys.standbys = {record::kBackups};
+    const record::Loss told{9000, 9000};
+    core.etcd.put(record::loss_key("app", told), record::to_json(told));
+  }
+  void begins(int attempts) {
+    for (keys.is_being_made = true; attempts > 0; --attempts) {
+      core.etcd.put(record::patroni_initialize_key("app"), "");
+      keys.database_revision = core.etcd.revision;
+      flux_lists({1, 2, 3}, minutes(2));
+    }
+  }
+};
+
+TEST_F(FailingRestore, SlowOrInterruptedOneIsLeftAlone) {
+  begins(3);
+  flux_lists({1, 2, 3}, minutes(40));
+  EXPECT_FALSE(has_gone_on());
+}
+
+TEST_F(FailingRestore, OlderCopyGoesOnAfterHalfAnHourOfFailures) {
+  begins(4);
+  flux_lists({1, 2, 3}, minutes(27));
+  EXPECT_FALSE(has_gone_on());
+  flux_lists({1, 2, 3}, minutes(2));
+  EXPECT_EQ(core.etcd.keys.at(record::patroni_sync_key("app")).value, record::unanimous_sync({"n1"}));
+  EXPECT_EQ(core.etcd.keys.at(record::patroni_initialize_key("app")).value, "7");
+  ASSERT_EQ(core.view.losses().size(), 1U);
+  EXPECT_EQ(core.view.losses().begin()->second.source, "n1");
+}
+
+TEST_F(FailingRestore, VanishedBackupsAreNotAwaitedForEver) {
+  core.past.backups.reset();
+  flux_lists({1, 2, 3}, minutes(33));
+  EXPECT_TRUE(has_gone_on());
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "simulation/sim/commit_check.hpp"
+#include "simulation/sim/commits/commit_check.hpp"
 
 #include <utility>
 
