@@ -741,7 +741,7 @@ tasks/move-in:
   tests: [containers/manual/test_tasks.py::test_manual_moves_*]
 tasks/recover:
   code: [docs/tasks/recover.md]
-  tests: [containers/test_recovery.py::test_lost_majority_*]
+  tests: [containers/test_recovery.py::test_lost_majority_*, containers/test_commits.py::test_commits_wait_until_*]
 tasks/restore-everything:
   code: [docs/tasks/restore-everything.md]
   tests: [containers/manual/test_own_hosts.py::test_manual_connects_*]

@@ -2,6 +2,7 @@
 import pytest
 
 from cluster import QUICK
+from manual.reader import Reader, blocks
 from waiting import run, wait_until
 from witnesses import says, voters, wait_for_write
 
@@ -90,7 +91,8 @@ def test_commits_wait_until_the_last_standby_is_given_up(make_cluster):
         primary.sql("INSERT INTO t VALUES (1)", timeout=75)
     assert says(primary, f"It commits alone when {frozen.name} is gone for good or resigns, or at")
     frozen.kill()
-    assert primary.ctl("recover", "--without", frozen.address).returncode == 0
+    give_up, = blocks("tasks/recover", "A silent node will not return", {"198.18.0.13": frozen.address})
+    Reader().in_node(primary, give_up)
     wait_for_write(primary)
     assert primary.sql("SELECT count(*) FROM t") == 1
 
