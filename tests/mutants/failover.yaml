@@ -54,7 +54,7 @@
       text: observed.state.keeps_postgres()
       becomes: false
     - file: supervisor/core/postgres/repair/ladder.cpp
-      text: has_own_commits()
+      text: keeps_commits = `has_own_commits()`
       becomes: false
 
 - name: no-guests

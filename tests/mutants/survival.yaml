@@ -487,3 +487,35 @@
     - file: supervisor/core/observation/observer.cpp
       text: now.boot - past_.backups_seen_at >= kRepositoryIsAway
       becomes: true
+
+- name: restarts-with-own-commits
+  what: restarts a standby that has commits of its own, which may then follow the primary
+  test: supervisor_test LadderTest.OwnCommitsAreNeverRewound
+  changes:
+    - file: supervisor/core/postgres/repair/ladder.cpp
+      text: cannot_follow || `has_own_commits()`
+      becomes: false
+
+- name: stays-beside-its-standby
+  what: keeps a cluster whose only standby has gone on by itself
+  test: supervisor_test RejoinTest.LiveClusterYieldsToItsOnlyStandby
+  changes:
+    - file: supervisor/core/etcd/recovery/rejoin.cpp
+      text: patroni.standbys == std::vector{standby}
+      becomes: false
+
+- name: yields-to-any-standby
+  what: gives up a live cluster that may have committed without the survivor
+  test: supervisor_test RejoinTest.LiveClusterYieldsToItsOnlyStandby
+  changes:
+    - file: supervisor/core/etcd/recovery/rejoin.cpp
+      text: patroni.standbys == std::vector{standby}
+      becomes: true
+
+- name: given-up-for-ever
+  what: takes a node for gone that an operator gave up while it was answering
+  test: supervisor_test GoneTest.WithNodesOnlyAnOperatorSaysSo
+  changes:
+    - file: supervisor/core/observation/omissions.cpp
+      text: silent_since < declared->second + kSilenceShowsWithin
+      becomes: true

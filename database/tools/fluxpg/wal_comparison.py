@@ -71,6 +71,8 @@ class OwnWal:
         following = Segment(segment.timeline, segment.number + 1)
         files = [self.folder / str(each) for each in (segment, following) if each in self.segments]
         done = subprocess.run([self.pg_waldump, *options, *files], capture_output=True, env={"LC_ALL": "C", "TZ": "UTC"})
+        if done.returncode not in (0, 1):  # 1 is the end of the valid records
+            raise Failed(f"pg_waldump ended with {done.returncode}")
         return done.stdout.decode(errors="replace")
 
     def _positions(self, segment: Segment, *options: str) -> list[int]:
@@ -144,6 +146,19 @@ def has_own_commits(own: OwnWal, primary: PrimarysWal, lineage: Lineage) -> bool
     return not own.segments[-1].number * SEGMENT_SIZE <= primary.fork_from(lineage) < (own.segments[-1].number + 1) * SEGMENT_SIZE
 
 
+def has_left_commits_behind(own: OwnWal, primary: PrimarysWal) -> bool:
+    """A standby that restarts may turn to the primary's timeline, although it has commits after the fork. They may have been
+    acknowledged if the primary has skipped the next timeline."""
+    for segment in own.segments:
+        lineage = own.lineage(segment.timeline)
+        is_given_up = segment.timeline != primary.lineage.timeline and segment.timeline + 1 not in primary.lineage.parts
+        if is_given_up and (segment.number + 1) * SEGMENT_SIZE > primary.fork_from(lineage):
+            commit = own.last_commit_in(segment)
+            if commit and not primary.has(commit, lineage):
+                return True
+    return False
+
+
 def compare(own: OwnWal, primary: PrimarysWal) -> dict[str, str]:
     last = own.last()
     if last is None:
@@ -153,7 +168,7 @@ def compare(own: OwnWal, primary: PrimarysWal) -> dict[str, str]:
         # A standby whose last record ends its file needs only the next one. One that receives a huge record may be many files further.
         needed = max(last.lsn + SEGMENT_SIZE, own.segments[0].number * SEGMENT_SIZE)
         is_gone = primary.at(last.lsn) is None and primary.at(min(needed, primary.end() - 1)) is None
-        return {"fit": "wal-is-gone" if is_gone else "fits", "own_commits": "none"}
+        return {"fit": "wal-is-gone" if is_gone else "fits", "own_commits": "some" if has_left_commits_behind(own, primary) else "none"}
     fork = primary.fork_from(lineage)
     has_own = has_own_commits(own, primary, lineage)
     can_rewind = 0 < fork <= last.lsn and primary.at(fork) is not None

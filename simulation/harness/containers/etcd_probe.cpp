@@ -66,7 +66,7 @@ EtcdAnswer answer_from(const Json& status, const Json& list, const Json& keys,
   out.cluster = number(status["header"], "cluster_id");
   out.self = number(status["header"], "member_id");
   out.leader = number(status, "leader");
-  for (const Json& member : list["members"])
+  for (const Json& member : list.value("members", Json::array()))
     out.members.push_back(
         {number(member, "ID"), member.value("name", ""), member.value("isLearner", false)});
   if (!keys.contains("header"))
@@ -117,7 +117,7 @@ std::optional<EtcdAnswer> ask_etcd(http::Client& client, const std::string& app)
   const std::string service = "/service/" + app + "/";
   Json range = {{"key", to_base64(prefix)}, {"range_end", to_base64(end)}};
   Json status;
-  Json list;
+  Json list = Json::object();
   Json confirmed;
   Json local;
   Json patroni = Json::object();
@@ -131,12 +131,14 @@ std::optional<EtcdAnswer> ask_etcd(http::Client& client, const std::string& app)
   range["serializable"] = true;
   fetch(client, "/v3/kv/range", range, local);
   client.run_until_idle();
-  if (!status.contains("header") || !list.contains("members"))
+  // A learner tells its status, but refuses the list.
+  if (!status.contains("header") || !(list.contains("members") || status.contains("isLearner")))
     return std::nullopt;
   try {
     EtcdAnswer out =
         answer_from(status, list, confirmed.contains("header") ? confirmed : local, prefix);
-    out.by_quorum = confirmed.contains("header") && patroni.contains("header");
+    out.by_quorum =
+        list.contains("members") && confirmed.contains("header") && patroni.contains("header");
     read_keys_of_patroni(patroni, service, out);
     return out;
   } catch (const Json::exception&) {  // a field has another type than expected

@@ -306,7 +306,7 @@ bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
       break;
     case What::kFoundWithout:
       out_.warn("an operator says that the node at " + input.address + " is gone for good");
-      observer_.declare_gone(input.address);
+      observer_.declare_gone(now, input.address);
       bootstrap_.without(input.address);
       break;
     case What::kNewDatabase:
@@ -374,7 +374,7 @@ void Agent::Impl::step(const Now& now) {
     announcement_.set_order_for_new_database(first_database_.has_order());
     if (observer_.starts_new_cluster())
       forget_cluster();
-    if (recovery_.tick(now, observed, out_))
+    if (recovery_.tick(now, observed, database_.cluster(), out_))
       forget_cluster();
     etcd_.run(now, observed,
               recovery_.keeps_etcd_down(state_) || work_.repair().keeps_etcd_down(now),

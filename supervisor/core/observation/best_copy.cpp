@@ -81,8 +81,7 @@ std::vector<const gossip::NodeInfo*> nodes_at_hand(const Observation& observed) 
 std::optional<SurvivalWait> wait_for_other_cluster(const Observation& observed) {
   for (const gossip::NodeInfo* other : nodes_at_hand(observed)) {
     // A node that recovers has etcd's data, and names no cluster.
-    const bool is_empty = !other->cluster && (other->data == gossip::DataState::kFresh ||
-                                              other->data == gossip::DataState::kOnlyPostgres);
+    const bool is_empty = !other->cluster && other->data != gossip::DataState::kHasEtcd;
     if (other->id == observed.self() || is_empty || other->cluster == observed.state.cluster())
       continue;
     if (!other->cluster || !is_behind_our_cluster(observed, *other))
@@ -155,7 +154,8 @@ std::vector<NamedNode> lost_holders(const Now& now, const Observation& observed)
     const gossip::NodeInfo* info = observed.info(peer.id);
     const NamedNode node{peer.id, info == nullptr ? peer.address : info->name, peer.address};
     const bool had_copy = info == nullptr || !info->system_id.empty();
-    const bool is_given_up = observed.omissions.is_declared(peer.address);
+    const bool is_given_up =
+        observed.omissions.is_declared(peer.address, silent_since(observed, peer.id));
     if (had_copy && !is_given_up && !is_heard(now, observed, peer.id) &&
         !copy_is_at_hand(observed, node))
       lost.push_back(node);

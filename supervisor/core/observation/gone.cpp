@@ -56,7 +56,7 @@ std::optional<Gone> gone(const Now& now, const Observation& observed, const Name
   const TimePoint silent = silent_since(observed, node.id);
   const gossip::NodeInfo* info = observed.info(node.id);
   const bool has_left = info != nullptr && info->leaving && !info->member;
-  if (has_left || observed.omissions.is_declared(node.address))
+  if (has_left || observed.omissions.is_declared(node.address, silent))
     return Gone{silent, silent, true};
   // Its volumes may have moved to another address, from where it would call.
   const TimePoint has_not_called = silent + observed.config.listing.absence_window;

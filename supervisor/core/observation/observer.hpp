@@ -42,7 +42,9 @@ class Observer {
   }
   void take(const Now& now, const ListingAnswered& input);
   // An operator says that the node at this address is gone for good.
-  void declare_gone(const std::string& address) { omissions_.declare(address); }
+  void declare_gone(const Now& now, const std::string& address) {
+    omissions_.declare(now.boot, address);
+  }
   bool take(const Now& now, const InstancesKnown& input);
   bool take(const HostStatus& input, Effects& out);
   bool take(const PostgresSeen& input) { return std::exchange(postgres_, input) != input; }

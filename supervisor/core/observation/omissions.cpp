@@ -7,6 +7,7 @@ namespace fluxpg::supervisor {
 namespace {
 // Backends are least reliable after an outage. And an unlisted node may not have seen a listed one
 // meanwhile, so it has had no reason to stop.
+constexpr Duration kSilenceShowsWithin = minutes(1);
 constexpr Duration kLongestGap = minutes(5);
 constexpr Duration kRowsAreRemembered = std::chrono::hours(48);
 constexpr Duration kBackendsAreRemembered = std::chrono::hours(3);
@@ -32,6 +33,11 @@ void Omissions::take(TimePoint now, const discovery::Good& answer, bool counts) 
   if (counted_from_ == kNever || now - counted_at_ > kLongestGap)
     counted_from_ = now;
   backend.counted_at = counted_at_ = now;
+}
+
+bool Omissions::is_declared(const std::string& address, TimePoint silent_since) const {
+  const auto declared = declared_.find(address);
+  return declared != declared_.end() && silent_since < declared->second + kSilenceShowsWithin;
 }
 
 std::optional<TimePoint> Omissions::since(TimePoint now, const std::string& address,

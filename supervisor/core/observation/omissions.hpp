@@ -6,7 +6,6 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "base/time.hpp"
@@ -18,9 +17,10 @@ class Omissions {
  public:
   void take(TimePoint now, const discovery::Good& answer, bool counts);
   // An operator says that the node at this address is gone for good.
-  void declare(const std::string& address) { declared_.insert(address); }
+  void declare(TimePoint now, const std::string& address) { declared_[address] = now; }
   void withdraw(const std::string& address) { declared_.erase(address); }
-  bool is_declared(const std::string& address) const { return declared_.contains(address); }
+  // False if the node went on answering after that, as when the address was mistyped.
+  bool is_declared(const std::string& address, TimePoint silent_since) const;
 
   // When the omission began, or `earliest` if that is later. nullopt: the answers that count have
   // not omitted the address for `window` since then, or too few backends have.
@@ -43,7 +43,7 @@ class Omissions {
   std::map<std::string, Backend> backends_;
   TimePoint counted_from_ = kNever;  // without a long gap
   TimePoint counted_at_{};
-  std::set<std::string> declared_;
+  std::map<std::string, TimePoint> declared_;
 };
 
 }  // namespace fluxpg::supervisor

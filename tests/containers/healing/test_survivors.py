@@ -5,14 +5,27 @@ import time
 from cluster import QUICK, QUICK_REPAIRS
 from stores import archive, folder_store, numbers, start_with_backup, wait_for_status
 from test_commits import replication_into
-from waiting import wait_until
-from witnesses import says, wait_for_write
+from waiting import run, wait_until
+from witnesses import says, voters, wait_for_write
 
 SETTINGS = {**QUICK, "rules": QUICK["rules"] | QUICK_REPAIRS["rules"]}
 
 
 def codes(node):
     return {one["code"] for one in node.status()["conditions"]}
+
+
+def network_of(node, works):
+    """Changes the packet filter in the node's own network namespace."""
+    process = run("docker", "inspect", "-f", "{{.State.Pid}}", node.container).stdout.strip()
+    for chain, way in (("INPUT", "-i"), ("OUTPUT", "-o")):
+        run("nsenter", "-t", process, "-n", "iptables", "-D" if works else "-A", chain, "!", way, "lo", "-j", "DROP")
+
+
+def promote_by_force(node):
+    wait_for_status(node, "RECOVERY=manual")
+    promote = ("patronictl", "failover", "--candidate", node.name, "--force")
+    wait_until("the operator promotes it", lambda: node.exec(*promote, check=False) and node.is_primary(), step=5)
 
 
 def test_backups_win_over_an_older_copy(make_cluster):
@@ -33,7 +46,7 @@ def test_backups_win_over_an_older_copy(make_cluster):
     assert numbers(cluster.wait_streaming()) == [1, 2]
     assert numbers(older) == [1, 2]
     assert "clones the primary again" not in older.log()
-    key = said.partition("etcdctl del ")[2].split()[0]
+    key = re.search(r"etcdctl\s+del\s+(\S+)", said)[1]
     wait_until("an event tells of it", lambda: "may be missing" in older.ctl("events").stdout)
     older.exec("etcdctl", "del", key)
     wait_until("the problem ends", lambda: "commits-may-be-lost" not in codes(older))
@@ -50,12 +63,43 @@ def test_former_primary_keeps_its_commits_after_a_forced_failover(make_cluster):
     old.kill()
     for node in standbys:
         replication_into(node, works=True)
-    wait_for_status(standbys[0], "RECOVERY=manual")
-    wait_until("the operator promotes it", lambda: standbys[0].exec("patronictl", "failover", "--candidate", standbys[0].name, "--force")
-               and standbys[0].is_primary(), step=5)
+    promote_by_force(standbys[0])
     old.start()
     wait_until("the former primary keeps its database", lambda: "own-commits-kept" in codes(standbys[0]), timeout=300)
     assert cluster.wait_streaming().sql("SELECT count(*) FROM t") == 0
+
+
+def test_standby_keeps_its_commits_after_a_forced_failover(make_cluster):
+    cluster = make_cluster(prepared=True, settings=SETTINGS, env={"RECOVERY": "manual"})
+    old, (behind, ahead) = cluster.wait_healthy(), cluster.standbys()
+    old.sql("CREATE TABLE t (n bigint)")
+    wait_until("the table arrives", lambda: behind.sql("SELECT count(*) FROM t") == 0)
+    replication_into(behind, works=False)
+    old.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE application_name = %s", [behind.name])
+    old.sql("INSERT INTO t VALUES (1)")
+    cluster.kill(old, ahead)
+    old.wipe("postgres")
+    old.start()
+    replication_into(behind, works=True)
+    promote_by_force(behind)
+    ahead.start()
+    wait_until("the standby keeps its database", lambda: "own-commits-kept" in codes(behind))
+    assert len(list(ahead.folder.glob("postgres/pgsql_tmp.set-aside/own-commits/*"))) == 1
+
+
+def test_only_voter_that_was_cut_off_joins_its_successor(make_cluster):
+    cluster = make_cluster(2, settings=SETTINGS)
+    old, (learner,) = cluster.wait_healthy(), cluster.standbys()
+    wait_until("the primary is the only voter", lambda: voters(old) == {old.name})
+    old.sql("CREATE TABLE t (n bigint)")
+    network_of(old, works=False)
+    cluster.list([learner], instances=2)
+    wait_until("the learner goes on", learner.is_primary)
+    learner.sql("INSERT INTO t VALUES (1)", timeout=120)
+    network_of(old, works=True)
+    cluster.list([old, learner])
+    wait_until("the former primary follows", lambda: not old.is_primary() and numbers(old) == [1])
+    assert cluster.wait_streaming() is learner
 
 
 def test_half_a_rewind_counts_as_no_copy(make_cluster):

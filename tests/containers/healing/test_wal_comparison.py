@@ -4,6 +4,7 @@ import json
 import pytest
 
 from test_new_timeline import PORTS, running
+from waiting import CommandFailed
 
 COMPARE = """python3 -c "
 import json, pathlib, shutil
@@ -53,6 +54,25 @@ def test_former_primary_has_own_commits_only_if_it_has_made_some(servers, commit
     assert compared(servers, "old", "new") == ("can-rewind", commits)
     delete_wal(servers, "new")
     assert compared(servers, "old", "new") == ("has-diverged", commits)
+
+
+@pytest.mark.parametrize("skips, commits", [(True, "some"), (False, "none")])
+def test_commits_on_a_former_timeline_count_after_a_loss(servers, skips, commits):
+    servers.follow("new", None)
+    servers.write("old", "standby")
+    if skips:
+        servers.shell("touch new/pg_wal/00000002.history")
+    servers.promote()
+    servers.write("new")
+    # As if it had received these files.
+    servers.shell("pg_ctl stop -m immediate -D standby; cp new/pg_wal/0000000[23]* standby/pg_wal")
+    assert compared(servers, "standby", "new") == ("fits", commits)
+
+
+def test_killed_reader_gives_no_answer(servers):
+    servers.shell("mkdir bin; printf '#!/bin/sh\\nkill -KILL $$' > bin/pg_waldump; chmod +x bin/pg_waldump")
+    with pytest.raises(CommandFailed, match="pg_waldump ended with -9"):
+        servers.shell("PATH=/tmp/bin:$PATH " + COMPARE.format("standby", PORTS["old"]))
 
 
 @pytest.mark.parametrize("commits", WRITES)

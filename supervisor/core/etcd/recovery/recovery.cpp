@@ -105,9 +105,10 @@ void Recovery::remember_voters(const Now& now, const Observation& observed, Effe
   out.become(remember_members(observed.state, std::move(*voters), std::move(learners)));
 }
 
-bool Recovery::tick(const Now& now, const Observation& observed, Effects& out) {
+bool Recovery::tick(const Now& now, const Observation& observed,
+                    const record::PatroniCluster& patroni, Effects& out) {
   restore_.tick(now, observed, out);
-  if (!rejoin_.tick(now, observed, out))
+  if (!rejoin_.tick(now, observed, patroni, out))
     return false;
   if (observed.config.runs_patroni)
     out.push(StopPatroni{kAnotherCluster});

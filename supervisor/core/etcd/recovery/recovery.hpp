@@ -50,7 +50,8 @@ class Recovery {
   void remember_voters(const Now& now, const Observation& observed, Effects& out);
   // True if this node has changed its cluster. The caller then forgets what it knows of the old
   // one.
-  bool tick(const Now& now, const Observation& observed, Effects& out);
+  bool tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+            Effects& out);
 
   // Only one part at a time may start or stop etcd.
   bool keeps_etcd_down(const NodeState& state) const {

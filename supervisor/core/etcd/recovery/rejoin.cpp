@@ -44,6 +44,11 @@ ClusterId cluster_with_our_database(const Observation& observed) {
   return {};
 }
 
+// Then this cluster has acknowledged nothing since that standby went on.
+bool confirms_each_commit(const record::PatroniCluster& patroni, const std::string& standby) {
+  return patroni.quorum_commit && patroni.standbys == std::vector{standby};
+}
+
 std::vector<std::string> names(const std::vector<const gossip::NodeInfo*>& nodes) {
   std::vector<std::string> result;
   for (const gossip::NodeInfo* node : nodes)
@@ -69,7 +74,8 @@ bool Rejoin::learn(const Observation& observed, Effects& out) const {
   return true;
 }
 
-bool Rejoin::tick(const Now& now, const Observation& observed, Effects& out) {
+bool Rejoin::tick(const Now& now, const Observation& observed,
+                  const record::PatroniCluster& patroni, Effects& out) {
   keeps_down_ = needs_operator_ = false;
   problem_.clear();
   doing_.clear();
@@ -90,7 +96,7 @@ bool Rejoin::tick(const Now& now, const Observation& observed, Effects& out) {
   if (others.empty())
     few_since_ = kNever;
   if (!gives_way_to_ && inquiry_.word()) {
-    wait(now, observed, others.empty(), out);
+    wait(now, observed, patroni, others.empty(), out);
   } else if (!gives_way_to_) {
     report_foreign_clusters(now, observed, others);
     yield_to_primary(now, observed, out);
@@ -159,13 +165,16 @@ void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed
               "`fluxpgctl recover --rejoin` here";
 }
 
-void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effects& out) {
+void Rejoin::wait(const Now& now, const Observation& observed,
+                  const record::PatroniCluster& patroni, bool alone, Effects& out) {
   const record::RecoveryNotice& word = inquiry_.word()->superseded;
   const std::string said = std::string(word.automatic ? "a survivor" : "an operator") +
                            " gave up this node's etcd cluster " + to_text(word.cluster) +
                            " and recovered from " + observed.name_of(word.node) + " as cluster " +
                            to_text(word.successor);
-  const bool lives = follows_leader(now, observed);
+  const bool is_complete =
+      word.automatic && confirms_each_commit(patroni, observed.name_of(word.node));
+  const bool lives = follows_leader(now, observed) && !is_complete;
   const bool rejected = observed.state.memory()->rejected_recovery == word.successor;
   lives_since_ = lives ? std::min(lives_since_, now.boot) : kNever;
   if (lives || (rejected && !told_)) {

@@ -25,7 +25,8 @@ namespace fluxpg::supervisor {
 class Rejoin {
  public:
   // True if this node has changed its cluster. The caller then forgets what it read of the old one.
-  bool tick(const Now& now, const Observation& observed, Effects& out);
+  bool tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+            Effects& out);
   void handle(const Observation& observed, LookupRead purpose, const etcd::Result& result) {
     inquiry_.handle(observed, purpose, result);
   }
@@ -48,7 +49,8 @@ class Rejoin {
   void report_foreign_clusters(const Now& now, const Observation& observed,
                                const std::vector<const gossip::NodeInfo*>& others);
   void yield_to_primary(const Now& now, const Observation& observed, Effects& out);
-  void wait(const Now& now, const Observation& observed, bool alone, Effects& out);
+  void wait(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+            bool alone, Effects& out);
   bool give_way(const Now& now, const Observation& observed, Effects& out);
 
   SupersessionLookup inquiry_;

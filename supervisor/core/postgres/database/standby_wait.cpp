@@ -32,6 +32,12 @@ bool may_return_complete(const Now& now, const Observation& observed, const std:
   return !is_unwanted(observed, standby) && !gone(now, observed, standby);
 }
 
+// After a forced failover the former primary may be about to follow, under its own name.
+bool has_had_no_standby(const record::PatroniCluster& cluster) {
+  return std::ranges::all_of(cluster.standbys,
+                             [](const std::string& name) { return name == record::kLostPrimary; });
+}
+
 // While Flux lists this node, no standby takes it for gone and goes on by itself.
 bool is_known_to_stay(const Now& now, const Observation& observed) {
   return observed.config.listing.from_nodes ||
@@ -67,7 +73,7 @@ void StandbyWait::tick(const Now& now, const Observation& observed,
     awaited_ = *needed;
     may_go_on =
         waits_.holds() && left(now, observed) == Duration{} && is_known_to_stay(now, observed);
-  } else if (cluster.standbys.empty()) {
+  } else if (has_had_no_standby(cluster)) {
     const Duration limit = std::min(kFirstStandbyWait, observed.config.rules.standby_wait);
     const bool expects_one = observed.instances != 1 && nodes_at_hand(observed).size() > 1;
     may_go_on = waits_.holds() && (!expects_one || waits_.length(now.boot) >= limit);

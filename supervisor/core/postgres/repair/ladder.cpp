@@ -154,8 +154,11 @@ bool Ladder::has_stood_still_long_enough(const Now& now, const Observation& obse
          now.boot - served_from_ >= scaled(kRungPatience - kComparesEvery, observed);
 }
 
+// After a restart, a standby may follow the primary's timeline, and leave its own commits behind.
 bool Ladder::needs_new_data() const {
-  return answer_ && (answer_->fit == WalFit::kHasDiverged || answer_->fit == WalFit::kWalIsGone);
+  const bool cannot_follow =
+      answer_ && (answer_->fit == WalFit::kHasDiverged || answer_->fit == WalFit::kWalIsGone);
+  return cannot_follow || has_own_commits();
 }
 
 // The mildest rung that has not been tried and can help. A rewind discards WAL, while a clone sets

@@ -49,8 +49,11 @@ TEST_F(GoneTest, WithNodesOnlyAnOperatorSaysSo) {
   core.config.listing.from_nodes = true;
   flux_lists({1, 3}, minutes(5));
   EXPECT_FALSE(is_gone());
-  core.omissions.declare(address_of(2));
+  core.omissions.declare(core.now.boot, address_of(2));
   EXPECT_TRUE(is_gone());
+  flux_lists({1, 3}, minutes(5));
+  falls_silent(2);
+  EXPECT_FALSE(is_gone()) << "it has answered since then";
 }
 
 TEST_F(GoneTest, MovedVolumesGetTheTimeToCall) {

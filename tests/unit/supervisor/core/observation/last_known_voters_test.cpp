@@ -196,7 +196,7 @@ TEST_F(UnfinishedPromotion, PossibleMajorityRejoinsOnlyOnCommand) {
   seen.etcd_data = true;
   for (int i = 0; i < 20; ++i) {
     core.pass(seconds(3));
-    EXPECT_FALSE(rejoin.tick(core.now, core.observed(), core.out));
+    EXPECT_FALSE(rejoin.tick(core.now, core.observed(), {}, core.out));
   }
   EXPECT_NE(rejoin.problem().find("--rejoin"), std::string::npos) << rejoin.problem();
   EXPECT_TRUE(core.done<ArchiveEtcdData>().empty());

@@ -61,7 +61,7 @@ struct RestartedFounder : ::testing::Test {
   // Advances the time. True if the founder keeps its etcd stopped.
   bool waits(Duration time) {
     core.pass(time);
-    learned = rejoin.tick(core.now, core.observed(), core.out);
+    learned = rejoin.tick(core.now, core.observed(), {}, core.out);
     return rejoin.keeps_etcd_down();
   }
 

@@ -89,10 +89,11 @@ class RejoinTest : public ::testing::Test {
   }
   bool advance(Duration time) {
     core.pass(time);
-    return rejoin.tick(core.now, core.observed(), core.out);
+    return rejoin.tick(core.now, core.observed(), patroni, core.out);
   }
 
   CoreFixture core;
+  record::PatroniCluster patroni;
   Rejoin rejoin;
   HostStatus& seen = core.host;
 };

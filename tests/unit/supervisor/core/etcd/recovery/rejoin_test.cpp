@@ -193,6 +193,22 @@ TEST_F(RejoinTest, LiveMajorityRejectsRecoveryForGood) {
   EXPECT_FALSE(core.done<ArchiveEtcdData>().empty());
 }
 
+TEST_F(RejoinTest, LiveClusterYieldsToItsOnlyStandby) {
+  record::RecoveryNotice automatic = notice();
+  automatic.automatic = true;
+  read_notice(automatic);
+  patroni.quorum_commit = true;
+  const auto stops_within = [this](int time) {
+    for (int i = 0; i < time; ++i) core.read(), advance(seconds(1));
+    return !core.done<StopEtcd>().empty();
+  };
+  patroni.standbys = {"n2", "n3"};
+  EXPECT_FALSE(stops_within(9));
+  EXPECT_NE(rejoin.problem().find("its majority lives"), std::string::npos);
+  patroni.standbys = {"n2"};
+  EXPECT_TRUE(stops_within(12));
+}
+
 TEST_F(RejoinTest, VoterWithoutNodeKeyIsKnownByName) {
   core.view = EtcdView{"app", 1000};
   for (KnownVoter& voter : core.memory().voters) {

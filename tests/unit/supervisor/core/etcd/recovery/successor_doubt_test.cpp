@@ -42,6 +42,19 @@ TEST_F(Successor, OutageOfTheApiHoldsItOnlyAMinute) {
   EXPECT_FALSE(keeps_etcd_down());
 }
 
+TEST_F(Successor, DamagedNodeIsNone) {
+  gossip::NodeInfo unattached = info_of(3);
+  unattached.data = gossip::DataState::kHasEtcd;
+  core.hears(unattached);
+  returns_after_a_day();
+  first_answer({1, 2, 3});
+  EXPECT_TRUE(keeps_etcd_down()) << "it may be in the middle of a recovery";
+  unattached.data = gossip::DataState::kUnknown;
+  core.hears(unattached);
+  each_step();
+  EXPECT_FALSE(keeps_etcd_down());
+}
+
 TEST_F(Successor, SilentRowMayBeTheSuccessor) {
   returns_after_a_day();
   first_answer({1, 9});

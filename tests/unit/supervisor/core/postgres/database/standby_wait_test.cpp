@@ -60,6 +60,14 @@ TEST_F(LonePrimary, NewDatabaseWaitsAMinuteForItsFirstStandby) {
   EXPECT_TRUE(commits_alone());
 }
 
+TEST_F(LonePrimary, SoDoesAForcedOne) {
+  keys.standbys = {std::string(record::kLostPrimary)};
+  flux_lists({1, 2, 3}, seconds(60));
+  EXPECT_FALSE(commits_alone());
+  flux_lists({1, 2, 3}, seconds(10));
+  EXPECT_TRUE(commits_alone());
+}
+
 class IdleStandby : public LossTest {
  protected:
   IdleStandby() {

@@ -65,8 +65,7 @@ TEST_F(LadderTest, MissingWalNeedsNoPatienceAndMayHappenAgain) {
 
 TEST_F(LadderTest, OwnCommitsAreNeverRewound) {
   comparison = {"", Fit::kCanRewind, true};
-  EXPECT_EQ(remedies(seconds(140)), "restart ");
-  EXPECT_TRUE(remedies(seconds(130)).starts_with("keep "));
+  EXPECT_TRUE(remedies(seconds(45)).starts_with("keep ")) << "nor does a restart come first";
 }
 
 TEST_F(LadderTest, OnlyARestartNeedsNoSoundPrimary) {
