@@ -1,13 +1,19 @@
-cmake_minimum_required(VERSION 3.22)
+# We develop with GCC 16 and CMake 4.4. The oldest versions are those of Debian 13, because the image compiles with them.
+cmake_minimum_required(VERSION 3.31...4.4)
 project(fluxpg VERSION 0.6.0 LANGUAGES C CXX)
 
 option(FLUXPG_TESTS "Build the tests" ON)
 option(FLUXPG_IMAGE "Compile only the programs of the image" OFF)
 set(FLUXPG_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, or empty")
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
+  message(FATAL_ERROR "fluxpg needs GCC 14 or newer, and this is ${CMAKE_CXX_COMPILER_VERSION}. tests/in-container brings a newer one.")
+endif()
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a scanned source cannot be compiled with others
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 # A release compiles many sources at once, because most of the time goes into the headers. Two sources of a library, or of the libraries
 # that base/cmake/units.cmake joins, therefore cannot have file-local helpers of the same name. Other builds compile each source by itself:
@@ -43,7 +49,6 @@ find_package(nlohmann_json CONFIG REQUIRED)
 find_package(yaml-cpp CONFIG REQUIRED)
 find_package(spdlog CONFIG REQUIRED)
 find_package(CLI11 CONFIG REQUIRED)
-find_package(tl-expected CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(tinyxml2 CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED COMPONENTS core)
@@ -101,9 +106,6 @@ function(fluxpg_target name)
   endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     target_compile_options(${name} PRIVATE -Wno-maybe-uninitialized)  # false alarms on moved-from std::variant (GCC bug 80635)
-  endif()
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-    target_compile_options(${name} PRIVATE -Wno-restrict)  # false alarms on "literal" + std::string (GCC bug 105329)
   endif()
 endfunction()
 

@@ -1,5 +1,4 @@
 fluxpg_module(fluxpg_base ids.cpp endpoint.cpp tcp_probe.cpp)
-target_link_libraries(fluxpg_base PUBLIC tl::expected)
 
 fluxpg_module(fluxpg_tcp_silence tcp_silence.cpp)
 

@@ -1,12 +1,12 @@
-// Expected<T, E> holds a result or an error. C++20 does not have std::expected yet.
+// Expected<T, E> holds a result or an error.
 #pragma once
 
-#include <tl/expected.hpp>
+#include <expected>
 
 namespace fluxpg {
 
 template <class T, class E>
-using Expected = tl::expected<T, E>;
-using tl::unexpected;
+using Expected = std::expected<T, E>;
+using std::unexpected;
 
 }  // namespace fluxpg

@@ -22,10 +22,9 @@ jobs:
       - name: Check that the tag names the version of the source
         run: grep -F "project(fluxpg VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
 
-      # The package must be built on Debian 12 to install on 12 and 13.
       - name: Test and build
         run: |
-          tests/in-container --on debian:bookworm --privileged bash -euc '
+          tests/in-container --privileged bash -euc '
             docker/engine
             .ci/run
             docker/release

@@ -22,7 +22,8 @@ jobs:
         with:
           persist-credentials: false
       - run: tests/in-container --on debian:${{ matrix.debian }} --privileged docker/up
-      - run: tests/in-container --on debian:${{ matrix.debian }} tests/run
+      - run: tests/in-container tests/run
+        if: matrix.debian == 'trixie'  # the compiler of Debian 12 is too old
 
   # docker/up goes on when Debian moves. This job fails then, also if our patches still fit.
   sources:

@@ -16,8 +16,10 @@ install(DIRECTORY docker/example DESTINATION share/fluxpg COMPONENT tools)  # sm
 install(FILES README.md DESTINATION share/doc/fluxpg COMPONENT tools)
 install(FILES LICENSE DESTINATION share/doc/fluxpg RENAME copyright COMPONENT tools)
 
-# This library has another name in each Debian release. With a copy of it, a package that was built on Debian 12 installs on 13.
-install(RUNTIME_DEPENDENCY_SET libraries DESTINATION lib/fluxpg COMPONENT tools PRE_INCLUDE_REGEXES libyaml-cpp PRE_EXCLUDE_REGEXES .)
+# yaml-cpp has another name in each Debian release. With a copy of it, a package that was built on Debian 12 installs on 13.
+# A GCC that is not Debian's needs its own libstdc++.
+install(RUNTIME_DEPENDENCY_SET libraries DESTINATION lib/fluxpg COMPONENT tools PRE_INCLUDE_REGEXES libyaml-cpp libstdc PRE_EXCLUDE_REGEXES .
+        POST_EXCLUDE_REGEXES "^(/usr)?/lib/.*libstdc")
 install(FILES /usr/share/doc/libyaml-cpp-dev/copyright DESTINATION share/doc/fluxpg RENAME copyright.libyaml-cpp COMPONENT tools OPTIONAL)
 
 # The programs of the build folder find the scenarios in the same way as installed ones.

@@ -5,7 +5,7 @@ if(NOT FLUXPG_FUZZ)
   set(folder ${CMAKE_BINARY_DIR}/fuzz)
   add_custom_target(fuzzers USES_TERMINAL VERBATIM
     COMMAND ${CMAKE_COMMAND} -S ${PROJECT_SOURCE_DIR} -B ${folder} -G Ninja --log-level=WARNING -DFLUXPG_FUZZ=ON
-            -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Release -DFLUXPG_SANITIZE=fuzzer-no-link,address,undefined,float-cast-overflow
+            -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_BUILD_TYPE=Release -DFLUXPG_SANITIZE=fuzzer-no-link,address,undefined,float-cast-overflow
             "-DCMAKE_CXX_FLAGS_RELEASE=-O1 -gline-tables-only -D_GLIBCXX_ASSERTIONS"
     COMMAND ${CMAKE_COMMAND} --build ${folder} --target fuzzers)
   add_dependencies(tests-fuzz fuzzers)

@@ -70,7 +70,7 @@ def clang_tidy(files, build):
         unit = build / "lint" / (names[0].replace("/", "-") + ".cxx")
         unit.write_text("".join(f'#include "{name}"\n' for name in names))
         yield functools.partial(tidy_cache.run, pathlib.Path.cwd(), unit, [f"--header-filter=({'|'.join(names)})$"],
-                                ["-std=c++20", "-I.", f"-I{build}/include", f"-I{build}/mutants", *defines.values()])
+                                ["-std=c++23", "-I.", f"-I{build}/include", f"-I{build}/mutants", *defines.values()])
 
 
 TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": ("shell", shellcheck),

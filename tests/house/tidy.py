@@ -66,8 +66,8 @@ def check(files):
 
 
 def main():
-    if shutil.which("clang-tidy") is None:
-        print("skipped: clang-tidy is not installed")
+    if shutil.which(tidy_cache.PROGRAM) is None:
+        print(f"skipped: {tidy_cache.PROGRAM} is not installed")
         return 77
     files = sources(sys.argv[1] if len(sys.argv) > 1 else "")
     failed = not files

@@ -6,6 +6,7 @@ import pathlib
 import subprocess
 import time
 
+PROGRAM = "clang-tidy-22"
 KEPT_SECONDS = 30 * 24 * 3600
 
 
@@ -19,12 +20,19 @@ def _folder():
     return folder
 
 
+@functools.cache
+def _gcc():
+    """The folder of the build's compiler. Without it, clang would read the headers of Debian's GCC, which may be older."""
+    library = subprocess.run(["g++", "-print-libgcc-file-name"], capture_output=True, text=True, check=True).stdout
+    return pathlib.Path(library.strip()).resolve().parent
+
+
 def _key(root, config, unit, options, flags):
     """Covers the program, its options and each file that the unit reads, but not where the checkout is. None: it does not compile."""
     rule = subprocess.run(["c++", "-M", "-MT", "unit", "-x", "c++", *flags, unit], capture_output=True, text=True)
     if rule.returncode != 0:
         return None
-    version = subprocess.run(["clang-tidy", "--version"], capture_output=True).stdout
+    version = subprocess.run([PROGRAM, "--version"], capture_output=True).stdout
     digest = hashlib.sha256()
     files = [config, *rule.stdout.replace("\\\n", "").split()[1:]]
     try:
@@ -37,7 +45,7 @@ def _key(root, config, unit, options, flags):
 
 def run(root, unit, options, flags):
     config = root / ".clang-tidy"
-    command = ["clang-tidy", "--quiet", f"--config-file={config}", *options, unit, "--", *flags]
+    command = [PROGRAM, "--quiet", f"--config-file={config}", *options, unit, "--", f"--gcc-install-dir={_gcc()}", *flags]
     key = _key(root, config, unit, options, flags)
     if key and (_folder() / key).exists():
         done = subprocess.CompletedProcess(command, 0, "", "")

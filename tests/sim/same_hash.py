@@ -20,7 +20,7 @@ import sys
 ROOT = os.path.abspath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
 BUILD = os.environ.get("FLUXPG_BUILD", os.path.join(ROOT, "build"))
 SCENARIOS = pathlib.Path(ROOT) / "simulation" / "scenario" / "files"
-VARIANTS = {"g++-O0": ("g++", "-O0"), "g++-O2": ("g++", "-O2"), "clang++-O0": ("clang++", "-O0"), "clang++-O2": ("clang++", "-O2")}
+VARIANTS = {"g++-O0": ("g++", "-O0"), "g++-O2": ("g++", "-O2"), "clang++-O0": ("clang++-22", "-O0"), "clang++-O2": ("clang++-22", "-O2")}
 
 
 def build(name):

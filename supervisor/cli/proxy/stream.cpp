@@ -34,7 +34,7 @@ void set_option(int socket, int level, int name, int value) {
 }  // namespace
 
 Expected<Authority, std::string> load_authority(const std::string& file) {
-  const Authority authority(SSL_CTX_new(TLS_client_method()), &SSL_CTX_free);
+  Authority authority(SSL_CTX_new(TLS_client_method()), &SSL_CTX_free);
   CHECK(authority != nullptr);
   if (SSL_CTX_load_verify_locations(authority.get(), file.c_str(), nullptr) != 1) {
     const std::string why = ::access(file.c_str(), R_OK) != 0

@@ -198,7 +198,7 @@ std::string clean(const Row& row, const std::string& text) {
     case Kind::kNetworks:
       return list(row, value);
     case Kind::kNodes:
-      return discovery::parse_nodes(text).map(discovery::nodes_text).value_or(unquoted(text));
+      return discovery::parse_nodes(text).transform(discovery::nodes_text).value_or(unquoted(text));
     case Kind::kPlaces:
       if (const auto on = flag(value))
         return *on ? supervisor::kOnClients : supervisor::kOnAnyNode;

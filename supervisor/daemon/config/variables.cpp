@@ -132,7 +132,7 @@ Expected<std::string, std::string> read_variable(const std::string& name,
     return value;
   if (!value.empty())
     return unexpected(name + " and " + name + "_FILE are both set: remove one of them.");
-  return value_in_file(name + "_FILE", path).map([&](const std::string& text) {
+  return value_in_file(name + "_FILE", path).transform([&](const std::string& text) {
     return clean_value(name, text);
   });
 }

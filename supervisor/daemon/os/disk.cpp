@@ -20,7 +20,7 @@ namespace {
 Expected<bool, std::string> nothing_there(const std::string& path, const std::error_code& error) {
   if (!error || error == std::errc::no_such_file_or_directory)
     return false;
-  return tl::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
+  return std::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
 }
 
 // True until Patroni has completed a new database (database/patroni). If it is interrupted, it

@@ -16,9 +16,9 @@ namespace fluxpg::daemon {
 
 namespace {
 
-tl::unexpected<std::string> failed(const std::string& what, const std::string& path) {
-  return tl::unexpected<std::string>(path + " cannot be " + what + ": " + std::strerror(errno) +
-                                     ".");
+std::unexpected<std::string> failed(const std::string& what, const std::string& path) {
+  return std::unexpected<std::string>(path + " cannot be " + what + ": " + std::strerror(errno) +
+                                      ".");
 }
 
 bool write_all(int fd, std::string_view content) {
@@ -80,8 +80,8 @@ Expected<std::string, std::string> read_file(const std::string& path, std::size_
       return content;
     content.append(buffer.data(), static_cast<std::size_t>(n));
     if (content.size() > max_bytes)
-      return tl::unexpected<std::string>(path + " is larger than " + std::to_string(max_bytes) +
-                                         " bytes.");
+      return std::unexpected<std::string>(path + " is larger than " + std::to_string(max_bytes) +
+                                          " bytes.");
   }
 }
 
@@ -132,8 +132,8 @@ Done make_directories(const std::string& path, mode_t mode) {
   std::error_code error;
   if (!std::filesystem::create_directories(path, error)) {
     if (error)
-      return tl::unexpected<std::string>("The directory " + path +
-                                         " cannot be made: " + error.message() + ".");
+      return std::unexpected<std::string>("The directory " + path +
+                                          " cannot be made: " + error.message() + ".");
     return {};
   }
   if (::chmod(path.c_str(), mode) != 0)
@@ -143,7 +143,7 @@ Done make_directories(const std::string& path, mode_t mode) {
 
 Done rename_durably(const std::string& from, const std::string& to) {
   if (std::filesystem::exists(to))
-    return tl::unexpected<std::string>(from + " cannot be renamed: " + to + " exists already.");
+    return std::unexpected<std::string>(from + " cannot be renamed: " + to + " exists already.");
   if (::rename(from.c_str(), to.c_str()) != 0)
     return failed("renamed to " + to, from);
   if (!sync_directory(directory_of(to)))

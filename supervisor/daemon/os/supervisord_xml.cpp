@@ -9,8 +9,8 @@ namespace {
 using supervisor::Process;
 using tinyxml2::XMLConstHandle, tinyxml2::XMLElement;
 
-tl::unexpected<RpcError> not_understood(const std::string& what) {
-  return tl::unexpected<RpcError>(RpcError{0, "supervisord sent an unexpected answer: " + what});
+std::unexpected<RpcError> not_understood(const std::string& what) {
+  return std::unexpected<RpcError>(RpcError{0, "supervisord sent an unexpected answer: " + what});
 }
 
 // Reads <value><int>7</int></value>, <value><string>a</string></value> or <value>a</value>.

@@ -27,8 +27,9 @@ def tidy(tmp_path_factory):
 
     def tidy(file, part):
         folders = [f"{'-I' if folder.is_relative_to(ROOT) else '-isystem'}{folder}" for folder in of_part[part] + system]
-        done = run("clang-tidy", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--checks={CHECKS}", f"--header-filter={ROOT}/database/",
-                   file, "--", "-nostdlibinc", "-D_GNU_SOURCE", "-DCASSERT", "-DUSE_ASSERT_CHECKING", *folders, check=False)
+        done = run("clang-tidy-22", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--checks={CHECKS}",
+                   f"--header-filter={ROOT}/database/", file, "--", "-std=gnu23", "-nostdlibinc", "-D_GNU_SOURCE", "-DCASSERT",
+                   "-DUSE_ASSERT_CHECKING", *folders, check=False)
         return done.stdout + done.stderr if done.returncode != 0 else ""
     return tidy
 

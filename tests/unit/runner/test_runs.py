@@ -12,7 +12,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 # Each test notes that it ran, and then does what a file with its name says.
 PLAY = 'cd "$(dirname "$0")/build"; echo "$1" >> ran; [ ! -e "do-$1" ] || . "./do-$1"'
 CMAKE = """
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 3.31)
 project(tiny NONE)
 enable_testing()
 add_custom_target(tests-fuzz COMMAND test ! -e fail-build)

@@ -332,12 +332,12 @@ TEST(EvictionPause, EndsAlsoIfItsKeyWasNotReadYet) {
   core.asked();
   pause.request(core.now, core.observed(), true);
   pause.tick(core.now, core.observed(), core.out);
-  for (const Asked& one : core.asked()) core.etcd.answer(one.call);
+  for (const Asked& one : core.asked()) std::ignore = core.etcd.answer(one.call);
   ASSERT_EQ(core.etcd.keys.count(record::paused_key("app")), 1U);
   pause.request(core.now, core.observed(), false);
   for (int i = 0; i < 20 && pause.doing(); ++i) {
     pause.tick(core.now, core.observed(), core.out);
-    for (const Asked& one : core.asked()) core.etcd.answer(one.call);
+    for (const Asked& one : core.asked()) std::ignore = core.etcd.answer(one.call);
     core.pass(seconds(1));
     core.read();
   }

@@ -269,7 +269,7 @@ TEST_F(BootstrapOverData, CommitWritesDatabaseIdForPatroni) {
   bootstrap.commit(core.now, core.observed(), core.out);
   const auto txns = calls<etcd::Txn>(core.asked());
   ASSERT_EQ(txns.size(), 1U);
-  core.etcd.answer(txns[0]);
+  std::ignore = core.etcd.answer(txns[0]);
   ASSERT_EQ(core.etcd.keys.count(record::patroni_initialize_key("app")), 1U);
   EXPECT_EQ(core.etcd.keys.at(record::patroni_initialize_key("app")).value, kDatabase);
   EXPECT_TRUE(record::setup_from_json(core.etcd.keys.at(record::setup_key("app")).value).value().finished) << "no file runs again";

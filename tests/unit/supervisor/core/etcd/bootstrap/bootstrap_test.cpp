@@ -298,7 +298,7 @@ TEST_F(BootstrapCommit, LeaderWritesFoundedKeyAndNodeKeysOnce) {
   EXPECT_EQ(txns[0].compares[0].equals, 0);
   EXPECT_EQ(txns[0].writes.size(), 5U);
   EXPECT_TRUE(commit().empty()) << "the first one has no answer yet";
-  core.etcd.answer(txns[0]);
+  std::ignore = core.etcd.answer(txns[0]);
   core.pass(seconds(4));
   core.read();
   EXPECT_EQ(core.view.founded()->token, "token4");

@@ -20,7 +20,7 @@ class Stalled : public LossTest {
     each_step = [this] {
       core.read();
       election.tick(core.now, core.observed(), keys, true, core.out);
-      for (const etcd::Txn& txn : calls<etcd::Txn>(core.asked())) core.etcd.answer(txn);
+      for (const etcd::Txn& txn : calls<etcd::Txn>(core.asked())) std::ignore = core.etcd.answer(txn);
     };
   }
   bool has_gone_on() const { return core.etcd.keys.at(record::patroni_sync_key("app")).value != "{}"; }

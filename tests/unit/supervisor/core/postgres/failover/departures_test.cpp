@@ -16,7 +16,7 @@ struct DeparturesTest : FailoverTest {
     }
     core.read();
     failover.clean_up(core.now, core.observed(), true, core.out);
-    for (const Asked& one : core.asked()) etcd().answer(one.call);
+    for (const Asked& one : core.asked()) std::ignore = etcd().answer(one.call);
     return !etcd().keys.contains(record::promise_key("app", "n4"));
   }
 };
