@@ -41,7 +41,10 @@ def test_restarted_standby_keeps_commits_that_it_had_not_replayed(cluster):
     cluster.kill(primary, complete)
     send(behind, "CONT", receiver)
     complete.start()
-    assert cluster.primary().sql("SELECT count(*) FROM t") == 700001
+    new = cluster.primary()
+    # A standby follows a new timeline only after its replay, and the new primary waits for that standby.
+    new.exec("patronictl", "edit-config", "--force", "-s", "postgresql.recovery_conf.recovery_min_apply_delay=0")
+    assert new.sql("SELECT count(*) FROM t") == 700001
 
 
 def test_new_primary_waits_for_standbys_then_says_that_it_is_alone(make_cluster):
@@ -81,17 +84,17 @@ def test_restarted_primary_waits_for_standbys(cluster):
 
 def test_commits_wait_until_the_last_standby_is_given_up(make_cluster):
     cluster = make_cluster(prepared=True, settings=QUICK)
-    primary, (dead, frozen) = cluster.wait_healthy(), cluster.standbys()
+    primary, (dead, last) = cluster.wait_healthy(), cluster.standbys()
     primary.sql("CREATE TABLE t (n bigint)")
     dead.kill()
-    cluster.list([primary, frozen], instances=3)
+    cluster.list([primary, last], instances=3)
     wait_until("the dead voter is evicted", lambda: len(voters(primary)) == 2, step=3)
-    frozen.exec("pkill", "-STOP", "-x", "postgres")
+    replication_into(last, works=False)
     with pytest.raises(TimeoutError):
         primary.sql("INSERT INTO t VALUES (1)", timeout=75)
-    assert says(primary, f"It commits alone when {frozen.name} is gone for good or resigns, or at")
-    frozen.kill()
-    give_up, = blocks("tasks/recover", "A silent node will not return", {"198.18.0.13": frozen.address})
+    assert says(primary, f"It commits alone when {last.name} is gone for good or resigns, or at")
+    last.kill()
+    give_up, = blocks("tasks/recover", "A silent node will not return", {"198.18.0.13": last.address})
     Reader().in_node(primary, give_up)
     wait_for_write(primary)
     assert primary.sql("SELECT count(*) FROM t") == 1
