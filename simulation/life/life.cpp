@@ -134,7 +134,7 @@ class Biographer {
   }
 
   bool is_settled() {
-    if (!writes() || could_move_roles())
+    if (!writes() || could_move_roles() || (plan_.has_bucket && !has_backup()))
       return false;
     const auto lags = [this](std::size_t host) {
       return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host) &&
@@ -166,8 +166,9 @@ class Biographer {
       return seen_.host(host).daemon && database_.has_copy(host);
     };
     const auto runs = [this](std::size_t host) { return seen_.host(host).daemon != nullptr; };
+    const bool needs_no_copy = has_backup() || !has_begun_;
     const bool could_serve =
-        hosts_where(runs_on_copy) > 0 || (has_backup() && hosts_where(runs) > 0);
+        hosts_where(runs_on_copy) > 0 || (needs_no_copy && hosts_where(runs) > 0);
     const bool awaits_row = app_.has_silent_row() && time_until_news() < kLongestRow;
     const bool awaits_host = app_.missing() > 0 && hosts_where(runs_on_copy) == 0;
     return !could_serve || awaits_row || awaits_host || database_.time_until_copy_ends();

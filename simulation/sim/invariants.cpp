@@ -81,7 +81,8 @@ void Invariants::check_clusters() {
   }
   if (founded < 2)
     return;
-  if (!seen_.app_is_old() && every_survivor_is_unlisted()) {
+  const bool may_begin_empty = !seen_.app_is_old() && !sim_.repository().has_backup;
+  if (may_begin_empty && every_survivor_is_unlisted()) {
     over_ = true;
     return sim_.excuse("unlisted-survivor");
   }

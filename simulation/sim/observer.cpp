@@ -1,6 +1,7 @@
 // Invariants that need more than etcd's log: what each node knew, and how long nodes were silent or
 // unlisted.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "simulation/sim/invariants.hpp"
@@ -20,6 +21,11 @@ constexpr Duration kUnwell = seconds(4);
 constexpr Duration kFoundingIsHeard = seconds(10);
 constexpr Duration kHeardWithin = seconds(1);  // a shorter connection may not be noticed
 constexpr std::size_t kBallotsKept = 200;
+
+bool has_data_of_a_voter(const Simulation& sim) {
+  return std::ranges::any_of(std::views::iota(0UZ, sim.hosts()),
+                             [&](std::size_t host) { return sim.is_voter(host); });
+}
 
 }  // namespace
 
@@ -155,6 +161,10 @@ void Invariants::saw(std::size_t host, const supervisor::Action& action) {
     using Why = supervisor::ArchiveEtcdData::Why;
     const auto identity = seen_.etcd().identity(host);
     if (aside->why == Why::kClusterGivenUp && identity) {
+      // Without the data of any voter, the cluster can never commit again. A learner's may be
+      // empty.
+      if (seen_.is_member(host) && !has_data_of_a_voter(seen_))
+        sim_.give_up_cluster();
       const bool given_up = seen_.given_up().count(identity->first) > 0;
       if (!given_up || seen_.etcd().can_commit(seen_.etcd().clusters().at(identity->first))) {
         sim_.violate(
