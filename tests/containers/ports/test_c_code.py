@@ -8,8 +8,8 @@ from cluster import ROOT
 from waiting import run
 
 pytestmark = pytest.mark.together("c code")
-# Left out besides those of .clang-tidy, because they report PostgreSQL's and PgBouncer's own macros and callbacks.
-CHECKS = "-misc-unused-parameters,-performance-no-int-to-ptr,-bugprone-sizeof-expression"
+# Left out besides those of .clang-tidy, because they report PostgreSQL's and PgBouncer's own macros, types and callbacks.
+CHECKS = "-misc-unused-parameters,-performance-no-int-to-ptr,-bugprone-sizeof-expression,-bugprone-invalid-enum-default-initialization"
 COPY = """cp -rL /headers /pgbouncer /usr/include /out \
   && cmake -S /source/docker/image -B /files -DPG_MAJOR=any -DPOSTGRES_HEADERS=/headers \
   && cp -r /files/include /out/contract && rm -r /out/pgbouncer/src/fluxpg && ln -s "$SOURCES" /out/pgbouncer/src/fluxpg"""
