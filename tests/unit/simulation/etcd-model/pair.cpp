@@ -70,7 +70,8 @@ bool Pair::ask(Host host, const etcd::Call& symbolic, Duration deadline) {
   // A follower may be some milliseconds behind. A read through the quorum brings it up to date.
   const auto* list = std::get_if<etcd::ListMembers>(&symbolic);
   const bool local = std::holds_alternative<etcd::GetStatus>(symbolic) || (list != nullptr && !list->linearizable);
-  if (local && has_quorum() && up(host) && !paused(host)) real_.ask(host, etcd::Range{"/none", false, false, 0, false}, seconds(5));
+  if (local && has_quorum() && up(host) && !paused(host))
+    std::ignore = real_.ask(host, etcd::Range{"/none", false, false, 0, false}, seconds(5));
   etcd::Result real = real_.ask(host, real_.names.resolve(symbolic), deadline);
   model_.follow_clock();
   const etcd::Result modelled = model_.ask(host, model_.names.resolve(symbolic), deadline);
@@ -126,7 +127,7 @@ void Pair::start_learner(Host host) {
   // yet, the new process ends with exit code 1. A read through the quorum brings each voter up to
   // date first.
   for (const Host voter : initial) {
-    if (up(voter) && !paused(voter)) real_.ask(voter, etcd::Range{"/none", false, false, 0, false}, seconds(5));
+    if (up(voter) && !paused(voter)) std::ignore = real_.ask(voter, etcd::Range{"/none", false, false, 0, false}, seconds(5));
   }
   if (std::find(initial.begin(), initial.end(), host) == initial.end()) initial.push_back(host);
   real_.start(host, initial, true);
@@ -225,7 +226,7 @@ bool Pair::settled() {
   const std::uint64_t symbol = std::stoull(modelled.begin()->substr(1));
   for (const Host host : voters()) {
     if (symbol_of(host) && "m" + std::to_string(*symbol_of(host)) == *real.begin()) {
-      real_.ask(host, real_.names.resolve(etcd::TransferLeadership{MemberId{symbol}}), seconds(5));
+      std::ignore = real_.ask(host, real_.names.resolve(etcd::TransferLeadership{MemberId{symbol}}), seconds(5));
     }
   }
   return false;
