@@ -3,6 +3,7 @@ import fcntl
 import json
 import os
 import pathlib
+import re
 
 from waiting import run, wait_until
 
@@ -152,6 +153,12 @@ def status_text(node):
 
 def wait_for_status(node, words):
     return wait_until(f"{node} says '{words}'", lambda: words in (said := status_text(node)) and said, step=2)
+
+
+def accept_loss(node):
+    """After a restore that nobody has asked for, `status` warns until this command is typed."""
+    key = re.search(r"etcdctl del (\S+)", wait_for_status(node, "[commits-may-be-lost]"))[1]
+    node.exec("etcdctl", "del", key)
 
 
 def stored_file(store, segment):

@@ -4,8 +4,8 @@ import threading
 import time
 
 from flux_hosts import FluxApp
-from stores import (POSTGRES, S3_KEY, S3_SECRET, Bucket, archive, configure, folder_store, lose_all_nodes, numbers, start_with_backup,
-                    status_text, wait_for_status)
+from stores import (POSTGRES, S3_KEY, S3_SECRET, Bucket, accept_loss, archive, configure, folder_store, lose_all_nodes, numbers,
+                    start_with_backup, status_text, wait_for_status)
 from test_alerts import Receiver
 from waiting import run, wait_until
 
@@ -59,6 +59,7 @@ def test_rows_are_back_after_each_loss_of_all_volumes(make_cluster):
     cluster = app.cluster
     for rows in ([1], [1, 2]):
         delete_all_volumes(app)
+        accept_loss(cluster.primary())
         primary = cluster.wait_healthy()
         assert numbers(primary) == rows
         assert "restored up to 20" in wait_for_status(primary, "would lose the last")
