@@ -1,6 +1,7 @@
 #include "simulation/faults/chaos.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "simulation/faults/faults.hpp"
 #include "simulation/faults/operator.hpp"
@@ -145,10 +146,20 @@ bool has_database_left(const Simulation& sim) {
   return false;
 }
 
+// If both upgraded nodes are lost, the others wait with the old version. It is another database.
+bool has_only_other_databases(const Simulation& sim) {
+  const auto& keys = sim.cluster()->keys;
+  const auto database = keys.find(record::patroni_prefix(kApp) + "initialize");
+  const auto has_it = [&](std::size_t host) {
+    return sim.host(host).system_id == database->second.value;
+  };
+  return database != keys.end() && std::ranges::none_of(std::views::iota(0UZ, sim.hosts()), has_it);
+}
+
 void settle_database(Simulation& sim, Replication& replication) {
   const TimePoint end = sim.now() + minutes(15) + sim.options().rules.best_copy_wait;
   for (; !sim.over() && !unsettled(sim, replication).empty(); sim.run_for(seconds(1))) {
-    if (replication.every_copy_is_lost())
+    if (replication.every_copy_is_lost() || (sim.now() >= end && has_only_other_databases(sim)))
       return sim.excuse("no-database-left");
     if (sim.now() < end)
       continue;
