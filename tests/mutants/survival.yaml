@@ -448,6 +448,22 @@
       text: if (all_answer && `has_answer_`)
       becomes: true
 
+- name: goes-on-at-first-sight
+  what: recovers although a voter has just returned
+  test: sim_test Survival.VoterThatReturnsAtTheLastMomentKeepsTheCluster
+  changes:
+    - file: supervisor/core/etcd/recovery/recovery.cpp
+      text: now.boot, `kVerdictHolds`)
+      becomes: Duration{}
+
+- name: goes-on-beside-its-successor
+  what: recovers although it is about to join the cluster of another survivor
+  test: sim_test Survival.SecondSurvivorJoinsTheFirst
+  changes:
+    - file: supervisor/core/etcd/recovery/recovery.cpp
+      text: '`joins_successor(observed)`)'
+      becomes: false
+
 - name: promotes-although-manual
   what: names the best copy although something forbids going on
   test: supervisor_test Stalled.ManualRecoveryHoldsIt

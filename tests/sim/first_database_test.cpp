@@ -72,6 +72,7 @@ TEST(FirstDatabase, RepositoryThatIsAwayIsWaitedFor) {
 TEST(FirstDatabase, IsNotRestoredWhileItsClusterRenewsTheClaim) {
   App app({.first_database = kBucket});
   app.begin();
+  for (std::size_t i = 0; i < 3; ++i) app.host(i).lacks_api = true;  // or they would stop by themselves
   app.hide_first_hosts();
   app.start_three(3);
   app.run_for(minutes(30));

@@ -50,7 +50,7 @@ TEST_P(MovedVolumes, ListedBehindPartitionPreventRecovery) {
   start_moved();
   sim.run_for(minutes(4));
   EXPECT_FALSE(recovered());
-  EXPECT_TRUE(sim.has_problem(primary, "it is listed, and may have a voter's volumes"));
+  EXPECT_TRUE(sim.has_problem(primary, "the cluster recovers by itself, and waits"));
 }
 
 TEST_P(MovedVolumes, BackDuringRecoveryMakeNoSecondCluster) {
@@ -61,12 +61,12 @@ TEST_P(MovedVolumes, BackDuringRecoveryMakeNoSecondCluster) {
   expect_commits();
 }
 
-TEST_P(MovedVolumes, BackAfterRecoveryStayStopped) {
+TEST_P(MovedVolumes, BackAfterRecoveryGiveWay) {
   expect_commits();
   ASSERT_TRUE(recovered());
   start_moved();
   expect_commits();
-  for (const std::size_t host : moved) EXPECT_TRUE(sim.has_problem(host, "recover --rejoin"));
+  for (const std::size_t host : moved) EXPECT_TRUE(sim.replication()->streams(host));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, MovedVolumes, ::testing::Range<std::uint64_t>(1, 5));

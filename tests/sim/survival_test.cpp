@@ -130,6 +130,33 @@ TEST(Survival, OldMajorityReturnsBesideItsSuccessor) {
   }
 }
 
+TEST(Survival, VoterThatReturnsAtTheLastMomentKeepsTheCluster) {
+  Survivors sim;
+  const ClusterId first = sim.cluster()->id;
+  sim.stop_container(sim.a), sim.lose_disk(sim.a);
+  sim.isolate(sim.a), sim.isolate(sim.b);
+  sim.start(sim.a);
+  sim.run_for(minutes(3));
+  sim.network().heal_all();
+  ASSERT_TRUE(sim.commits_within(minutes(2)));
+  EXPECT_EQ(sim.cluster()->id, first);
+}
+
+// The checker of the simulator reports a second new cluster.
+TEST(Survival, SecondSurvivorJoinsTheFirst) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    Scene sim({.seed = seed, .hosts = 5, .instances = 5, .replication = true, .rules = {.best_copy_wait = minutes(1)}});
+    sim.found(5);
+    const std::size_t primary = sim.replication()->primary().value_or(0);
+    for (const std::size_t step : {0UZ, 1UZ, 2UZ}) {
+      const std::size_t lost = (primary + step) % 5;
+      sim.uninstall(lost), sim.flux().unlist(sim.host(lost).address);
+    }
+    sim.run_for(minutes(6));
+    EXPECT_TRUE(sim.replication()->primary());
+  }
+}
+
 TEST(Survival, UnlistedMajorityStopsBeforeTheListedNodeGoesOn) {
   Survivors sim;
   sim.isolate(sim.b);

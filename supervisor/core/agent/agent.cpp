@@ -258,7 +258,7 @@ bool Agent::Impl::take(const Now& now, const ListingAnswered& input) {
 bool Agent::Impl::take_list(const Now& now, const discovery::Answer& answer) {
   observer_.take(now, ListingAnswered{answer});
   eligibility_.take(now, observer_.observed(now), answer);
-  recovery_.take(observer_.observed(now), answer, out_);
+  recovery_.take(observer_.observed(now), answer);
   observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
   return true;
 }

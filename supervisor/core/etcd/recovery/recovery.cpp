@@ -13,14 +13,20 @@ namespace {
 constexpr Duration kLeaderless = seconds(12);
 constexpr Duration kSaveEvery = seconds(1);
 constexpr Duration kRecoverAgain = minutes(5);  // after a failure
+// A voter that has just returned brings a leader by then, and a survivor that was first its notice.
+constexpr Duration kVerdictHolds = seconds(10);
 constexpr std::int64_t kSameTimeMs = 5000;
 }  // namespace
+
+bool Recovery::joins_successor(const Observation& observed) const {
+  return rejoin_.knows_successor() && !rejoin_.doing().empty() &&
+         !observed.members_of_other_clusters().empty();
+}
 
 void Recovery::recover(const Now& now, const Observation& observed, const RecoverOrder& order,
                        Effects& out) {
   refused_ =
-      rejoin_.knows_successor() && !rejoin_.doing().empty() &&
-              !observed.members_of_other_clusters().empty()
+      joins_successor(observed)
           ? "Refused: another node has recovered the cluster already, and this node joins it."
           : restore_.begin(now, observed, survivors_.situation(now, observed), order, out);
   refused_at_ = now.boot;
@@ -37,12 +43,14 @@ void Recovery::survive(const Now& now, const Observation& observed, Effects& out
       keys && copy != EtcdCopy::kNone ? proof_of(now, observed, witness_, *keys) : Proof::kNone;
   etcd_rank_ = proof == Proof::kNone ? static_cast<std::uint32_t>(copy) : kRankWithProof;
   if (!observed.config.runs_patroni || observed.state.restore_order() != nullptr ||
-      observed.state.absence != Absence::kNone || now.boot < tries_again_at_)
-    return;
+      observed.state.absence != Absence::kNone || now.boot < tries_again_at_ ||
+      joins_successor(observed))
+    return may_go_on_.set(false, now.boot);
 
   const Survival survival = judge_survival(now, observed, proof, lost_at_);
-  if (const auto* wait = std::get_if<SurvivalWait>(&survival)) {
-    wait_ = *wait;
+  const auto* wait = std::get_if<SurvivalWait>(&survival);
+  if (!may_go_on_.holds_for(wait == nullptr, now.boot, kVerdictHolds)) {
+    wait_ = wait != nullptr ? *wait : survival_wait::Majority{};
   } else if (std::holds_alternative<GivesUpCluster>(survival)) {
     rejoin_.give_up_cluster(out);
   } else if (observed.state.is<life::Member>()) {
@@ -78,6 +86,7 @@ void Recovery::remember_voters(const Now& now, const Observation& observed, Effe
   }
   if (!observed.state.cluster()) {
     lost_at_ = kNever;
+    may_go_on_ = {};
     wait_.reset();
     note_remains(now, observed);
   }
@@ -94,6 +103,7 @@ void Recovery::remember_voters(const Now& now, const Observation& observed, Effe
   } else {
     lost_at_ = kNever;
     etcd_rank_ = 0;
+    may_go_on_ = {};
   }
   if (follows_leader(now, observed))
     tries_again_at_ = {};

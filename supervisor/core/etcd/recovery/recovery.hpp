@@ -27,8 +27,8 @@ class Recovery {
   void take(const Now& now, const Observation& observed, const ConnectionLost& input) {
     witness_.closed(now, observed, input.endpoint);
   }
-  void take(const Observation& observed, const discovery::Answer& answer, Effects& out) {
-    successor_.take(observed, answer, out);
+  void take(const Observation& observed, const discovery::Answer& answer) {
+    successor_.take(observed, answer);
   }
   void take(const Now& now, const CopySeen& input) { remains_.take(now, input); }
   void take(const PostgresReplied& input) { survivors_.handle(input); }
@@ -80,6 +80,7 @@ class Recovery {
 
  private:
   void survive(const Now& now, const Observation& observed, Effects& out);
+  bool joins_successor(const Observation& observed) const;
   void note_remains(const Now& now, const Observation& observed);
   void describe_wait(const Now& now, const Observation& observed, NodeStatus& out) const;
 
@@ -89,6 +90,7 @@ class Recovery {
   TimePoint lost_at_ = kNever;  // the majority
   std::uint32_t etcd_rank_ = 0;
   std::optional<SurvivalWait> wait_;
+  ConditionTimer may_go_on_;
   TimePoint tries_again_at_{};
   Witness witness_;
   SurvivorSurvey survivors_;

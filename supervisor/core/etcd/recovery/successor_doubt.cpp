@@ -48,21 +48,17 @@ std::vector<KnownVoter> silent_voters_of(const Now& now, const Observation& obse
 }  // namespace
 
 // A new row appears only after its container has started, so the first answers tell.
-void SuccessorDoubt::take(const Observation& observed, const discovery::Answer& answer,
-                          Effects& out) {
+void SuccessorDoubt::take(const Observation& observed, const discovery::Answer& answer) {
   const auto* good = std::get_if<discovery::Good>(&answer);
   if (good == nullptr)
-    return;
-  has_answer_ = true;
-  if (observed.state.absence != Absence::kWasDown)
     return;
   const auto is_unknown = [&observed](const discovery::Row& row) {
     return is_stranger(observed, row.address);
   };
   const bool is_listed =
       std::ranges::count(good->rows, observed.config.address, &discovery::Row::address) > 0;
-  if (!is_listed || std::ranges::any_of(good->rows, is_unknown))
-    note(observed, Absence::kWasUnlisted, out);
+  const bool had_changed = std::exchange(has_answer_, true) && list_has_changed_;
+  list_has_changed_ = had_changed || !is_listed || std::ranges::any_of(good->rows, is_unknown);
 }
 
 void SuccessorDoubt::begin(const Now& now, const Observation& observed, Effects& out) {
@@ -85,6 +81,8 @@ void SuccessorDoubt::begin(const Now& now, const Observation& observed, Effects&
     has_answer_ = has_answer_ && before == kNever;
     note(observed, Absence::kWasDown, out);
   }
+  if (observed.state.absence == Absence::kWasDown && has_answer_ && list_has_changed_)
+    note(observed, Absence::kWasUnlisted, out);
   // A new row gets the time to answer.
   const Duration patience = observed.config.listing.absence_window;
   if (cut_off_.holds_for(is_cut_off_from_list(now, observed), now.boot, patience))

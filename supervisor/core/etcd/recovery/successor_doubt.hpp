@@ -16,7 +16,7 @@ namespace fluxpg::supervisor {
 
 class SuccessorDoubt {
  public:
-  void take(const Observation& observed, const discovery::Answer& answer, Effects& out);
+  void take(const Observation& observed, const discovery::Answer& answer);
   void tick(const Now& now, const Observation& observed, Effects& out);
   // nullopt: there is no doubt.
   const std::optional<SurvivalWait>& wait() const { return wait_; }
@@ -31,7 +31,8 @@ class SuccessorDoubt {
   TimePoint woke_at_ = kNever;  // from a long suspension
   ConditionTimer cut_off_;
   ConditionTimer doubts_;
-  bool has_answer_ = false;  // of the Flux API, since the doubt began
+  bool has_answer_ = false;        // of the Flux API, since the doubt began
+  bool list_has_changed_ = false;  // such an answer lacks this node, or has a stranger
   TimePoint stop_at_{};
 };
 

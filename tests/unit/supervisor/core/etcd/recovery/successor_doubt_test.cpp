@@ -21,7 +21,7 @@ class Successor : public LossTest {
     discovery::Good answer{"server1", {}};
     for (const std::uint8_t node : nodes) answer.rows.push_back({address_of(node)});
     core.lists(nodes);
-    doubt.take(core.observed(), answer, core.out);
+    doubt.take(core.observed(), answer);
     each_step();
   }
   bool keeps_etcd_down() const { return core.persistent.absence != Absence::kNone; }
@@ -84,9 +84,19 @@ TEST_F(Successor, RenewedClaimShowsIt) {
 TEST_F(Successor, EmptyListRulesNoneOut) {
   core.hears(holder(2)), core.hears(holder(3));
   returns_after_a_day();
-  doubt.take(core.observed(), discovery::Bad{"server1", discovery::Fault::kEmpty, ""}, core.out);
+  doubt.take(core.observed(), discovery::Bad{"server1", discovery::Fault::kEmpty, ""});
   each_step();
   EXPECT_TRUE(keeps_etcd_down());
+  core.past.repository = core.past.backups = {RepositorySeen::State::kBackups, "", true, minutes(10)};
+  for (int i = 0; i < 7; ++i) core.pass(seconds(10)), core.hears(holder(2)), core.hears(holder(3)), each_step();
+  EXPECT_TRUE(keeps_etcd_down()) << "without a list, only the claim can tell";
+}
+
+TEST_F(Successor, AnswerBeforeTheFirstTickCounts) {
+  core.config.was_down_for = std::chrono::hours(24);
+  core.host.etcd.state = Process::State::kStopped;
+  first_answer({1, 8, 9});
+  EXPECT_EQ(core.persistent.absence, Absence::kWasUnlisted);
 }
 
 TEST_F(Successor, UnlistedClusterAsksTheClaimAlthoughAllItsVotersAnswer) {
