@@ -138,21 +138,28 @@ TEST(Survival, VoterThatReturnsAtTheLastMomentKeepsTheCluster) {
   sim.start(sim.a);
   sim.run_for(minutes(3));
   sim.network().heal_all();
+  sim.stop_container(sim.b), sim.start(sim.b);  // its etcd needs some seconds
   ASSERT_TRUE(sim.commits_within(minutes(2)));
   EXPECT_EQ(sim.cluster()->id, first);
 }
 
 // The checker of the simulator reports a second new cluster.
 TEST(Survival, SecondSurvivorJoinsTheFirst) {
-  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
     Scene sim({.seed = seed, .hosts = 5, .instances = 5, .replication = true, .rules = {.best_copy_wait = minutes(1)}});
     sim.found(5);
     const std::size_t primary = sim.replication()->primary().value_or(0);
+    const std::size_t behind = (primary + 3 + seed % 2) % 5, ahead = (primary + 4 - seed % 2) % 5;
+    sim.network().cut(behind, primary, Service::kPostgres);
+    sim.run_for(seconds(10));
     for (const std::size_t step : {0UZ, 1UZ, 2UZ}) {
       const std::size_t lost = (primary + step) % 5;
       sim.uninstall(lost), sim.flux().unlist(sim.host(lost).address);
     }
+    sim.network().cut(ahead, behind, Service::kPatroni);  // so the first one's cluster gets no primary yet
     sim.run_for(minutes(6));
+    sim.network().heal_all();
+    sim.run_for(minutes(1));
     EXPECT_TRUE(sim.replication()->primary());
   }
 }
