@@ -144,6 +144,9 @@ class Biographer {
       return will_stay(host) && database_.streams(host);
     };
     const HostSet& confirming = patroni_.read().sync.standbys;
+    // /sync can also name the lost primary or the backups, which are no hosts.
+    if (std::ranges::any_of(confirming, [this](std::size_t host) { return host >= seen_.hosts(); }))
+      return false;
     const auto is_surplus_or_lost = [&](std::size_t host) {
       return !should_confirm(host) && app_.lists(seen_.host(host).address);
     };

@@ -272,6 +272,7 @@ void Simulation::perform(std::size_t index, const supervisor::RestoreEtcd& actio
   // Otherwise an earlier run of the daemon has done it.
   if (before && etcd_.clusters().at(before->first).token != token) {
     trace(index, "restores its copy of cluster " + to_text(before->first) + " as a new cluster");
+    give_up_cluster_without_data();  // an earlier survivor may have been deleted as it recovered
     given_up_[before->first] = etcd_.clusters().at(before->first).log.size();
     const ClusterId made = etcd_.restore_snapshot(
         now(), index,

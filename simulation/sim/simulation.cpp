@@ -188,13 +188,16 @@ void Simulation::lose_etcd(std::size_t index) {
   trace(index, "its etcd volume is lost");
   etcd_.lose_disk(index);
   new_identity(index);
-  const etcd_model::Cluster* lost = cluster();
-  for (std::size_t i = 0; i < hosts_.size() && lost != nullptr; ++i) {
-    if (const auto identity = etcd_.identity(i); identity && identity->first == lost->id)
-      lost = nullptr;
-  }
-  if (lost == nullptr)
+  give_up_cluster_without_data();
+}
+
+void Simulation::give_up_cluster_without_data() {
+  if (cluster() == nullptr)
     return;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (const auto identity = etcd_.identity(i); identity && identity->first == cluster()->id)
+      return;
+  }
   trace(hosts_.size(), "no node has etcd's data any more");
   give_up_cluster();
 }
