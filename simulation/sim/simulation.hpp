@@ -185,6 +185,7 @@ class Simulation : private etcd_model::Surroundings {
   const std::map<ClusterId, std::size_t>& given_up() const { return given_up_; }
   // The nodes have founded another cluster in place of the current one.
   void give_up_cluster();
+  // The same, but only if no host has data of the current cluster any more.
   void give_up_cluster_without_data();
   // The first primary of this etcd cluster.
   std::optional<std::size_t> postgres_leader() const { return postgres_leader_; }
