@@ -164,6 +164,18 @@ TEST(Survival, SecondSurvivorJoinsTheFirst) {
   }
 }
 
+TEST(Survival, NextCopyGoesOnIfTheFirstIsDeletedAsItRecovers) {
+  Scene sim({.hosts = 5, .instances = 5, .replication = true, .rules = {.best_copy_wait = minutes(1)}});
+  sim.found(5);
+  const ClusterId first = sim.cluster()->id;
+  const auto remove = [&sim](std::size_t host) { sim.uninstall(host), sim.flux().unlist(sim.host(host).address); };
+  remove(0), remove(1), remove(2);
+  ASSERT_TRUE(sim.run_until([&] { return sim.cluster()->id != first; }, minutes(6)));
+  remove(sim.is_member(3) ? 3 : 4);
+  sim.run_for(seconds(5));
+  EXPECT_TRUE(sim.run_until([&] { return sim.replication()->primary().has_value(); }, minutes(8)));
+}
+
 TEST(Survival, UnlistedMajorityStopsBeforeTheListedNodeGoesOn) {
   Survivors sim;
   sim.isolate(sim.b);
