@@ -464,6 +464,22 @@
       text: '`joins_successor(observed)`)'
       becomes: false
 
+- name: founds-over-an-outdated-copy
+  what: begins a new cluster with its own copy, although the backups go further
+  test: sim_test Survival.BackupsWinOverACopyWithoutEtcd
+  changes:
+    - file: supervisor/core/etcd/recovery/own_remains.cpp
+      text: '!copy->holders.empty()'
+      becomes: true
+
+- name: starts-a-doubtful-copy
+  what: starts the copy of a founder before it is compared with the backups
+  test: sim_test Survival.BackupsWinOverACopyWithoutEtcd
+  changes:
+    - file: supervisor/core/postgres/database/database.cpp
+      text: has_doubtful_kept_copy(observed)
+      becomes: false
+
 - name: promotes-although-manual
   what: names the best copy although something forbids going on
   test: supervisor_test Stalled.ManualRecoveryHoldsIt

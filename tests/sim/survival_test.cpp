@@ -102,6 +102,23 @@ TEST(Survival, EmptyVotersRestoreTheBackups) {
   EXPECT_PRED_FORMAT2(testing::IsSubstring, "may be missing", sim.said(4, "commits-may-be-lost"));
 }
 
+// The checker of the simulator reports a new cluster that begins with less than the backups have.
+TEST(Survival, BackupsWinOverACopyWithoutEtcd) {
+  Survivors sim({.first_database = {.has_repository = true}});
+  sim.vanish(sim.b), sim.flux().unlist(sim.host(sim.b).address);
+  ASSERT_TRUE(sim.run_until([&] { return sim.voters() == 2; }, minutes(4)));
+  sim.start(sim.b);
+  ASSERT_TRUE(sim.run_until([&] { return !sim.etcd().has_data(sim.b); }, minutes(1)));
+  sim.stop_container(sim.b);
+  sim.run_for(minutes(5));
+  sim.remove(sim.p), sim.remove(sim.a);
+  sim.start(sim.b), sim.start(3), sim.start(4);
+  ASSERT_TRUE(sim.commits_within(minutes(30)));
+  EXPECT_TRUE(sim.counts().contains("happened: a restore"));
+  EXPECT_TRUE(sim.streams_within(sim.b, minutes(5)));
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, "from its backups", sim.said(sim.b, "commits-may-be-lost"));
+}
+
 TEST(Survival, EmptyVotersSayThatTheDatabaseIsLost) {
   Survivors sim;
   replace_standbys_slowly(sim);

@@ -10,6 +10,7 @@
 #include "supervisor/core/etcd/membership/seats.hpp"
 #include "supervisor/core/interface/node_name.hpp"
 #include "supervisor/core/interface/quorum.hpp"
+#include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
 #include "supervisor/core/report/failover.hpp"
 #include "supervisor/core/report/first_database.hpp"
@@ -255,13 +256,13 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
     out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state),
                          out.leave->detail});
   tell_seat(now, facts, parts.members, out);
-  const auto& founded = facts.view.founded();
-  if (facts.config.runs_patroni && founded && founded->database &&
-      !facts.view.patroni_initialized() && facts.view.list_is_current(now)) {
-    const bool own = founded->database->node == facts.self();
+  const verdict::DatabaseCopy* kept = kept_copy(facts.view);
+  if (facts.config.runs_patroni && kept != nullptr && !facts.view.patroni_initialized() &&
+      facts.view.list_is_current(now)) {
+    const bool own = kept->node == facts.self();
     out.doing.push_back(
-        {"keeping database " + founded->database->system_id,
-         (own ? "this node" : facts.name_of(founded->database->node)) +
+        {"keeping database " + kept->system_id,
+         (own ? "this node" : facts.name_of(kept->node)) +
              ", whose copy goes furthest, to lead it; PostgreSQL of the others starts after that"});
   }
   if (const std::string size = EtcdMaintenance::doing(facts); !size.empty()) {

@@ -221,6 +221,23 @@ std::vector<etcd::Write> writes_for(const BestCopy& copy, const std::string& app
   return writes;
 }
 
+bool restores_instead_of_copy(const EtcdView& view) {
+  const auto is_restore = [](const auto& loss) { return loss.second.source.empty(); };
+  return view.founded() && view.founded()->database && !view.patroni_initialized() &&
+         std::ranges::any_of(view.losses(), is_restore);
+}
+
+const verdict::DatabaseCopy* kept_copy(const EtcdView& view) {
+  const bool keeps = view.founded() && view.founded()->database && !restores_instead_of_copy(view);
+  return keeps ? &*view.founded()->database : nullptr;
+}
+
+bool has_doubtful_kept_copy(const Observation& observed) {
+  const verdict::DatabaseCopy* kept = kept_copy(observed.view);
+  return kept != nullptr && kept->node == observed.self() && observed.state.has_untold_loss &&
+         !observed.view.patroni_initialized();
+}
+
 etcd::Txn note_of(const record::Loss& loss, const std::string& app) {
   const std::string key = record::loss_key(app, loss);
   return {{{etcd::Compare::What::kCreateRevision, key, 0}},

@@ -47,6 +47,12 @@ Expected<BestCopy, SurvivalWait> best_copy(const Now& now, const Observation& ob
 // Makes Patroni go on from that copy, and tells of the loss. `old_sync` is the value of /sync.
 std::vector<etcd::Write> writes_for(const BestCopy& copy, const std::string& app,
                                     const std::string& old_sync);
+// True until the first primary, if the founders had a copy and the backups have turned out further.
+bool restores_instead_of_copy(const EtcdView& view);
+// The copy with which the founders began, unless the backups take its place.
+const verdict::DatabaseCopy* kept_copy(const EtcdView& view);
+// True if that is this node's copy, and it has yet to say which commits may be missing.
+bool has_doubtful_kept_copy(const Observation& observed);
 // Tells of a loss, unless another node has done so.
 etcd::Txn note_of(const record::Loss& loss, const std::string& app);
 

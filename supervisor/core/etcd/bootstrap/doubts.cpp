@@ -170,6 +170,8 @@ std::optional<Doubt> doubt_about_own_copy(const Now& now, const Observation& obs
   std::optional<SurvivalWait> wait = wait_for_lost_nodes(now, observed, lost, observed.started);
   if (!wait)
     wait = wait_for_claim(now, observed);
+  if (const auto copy = best_copy(now, observed); !wait && !copy && observed.past.backups)
+    wait = copy.error();
   return wait ? std::optional<Doubt>(doubt::BetterCopyMayReturn{*wait}) : std::nullopt;
 }
 

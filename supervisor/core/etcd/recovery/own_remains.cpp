@@ -20,6 +20,26 @@ bool founds_over_own_copy(const Observation& observed) {
          founder->plan.database->node == observed.self();
 }
 
+// A new cluster begins with the backups if they go further. nullopt: that is not known yet.
+std::optional<etcd::Txn> telling(const Now& now, const Observation& observed,
+                                 const record::Loss& loss) {
+  const std::string& app = observed.config.app;
+  if (!has_doubtful_kept_copy(observed))
+    return note_of(loss, app);
+  if (observed.config.first_database.has_repository && !observed.past.repository)
+    return std::nullopt;
+  if (!observed.past.backups)
+    return note_of(loss, app);
+  const auto copy = best_copy(now, observed);
+  if (!copy)
+    return std::nullopt;
+  if (!copy->holders.empty())
+    return note_of(loss, app);
+  const etcd::Compare is_first{etcd::Compare::What::kCreateRevision, record::patroni_sync_key(app),
+                               0};
+  return etcd::Txn{{is_first}, writes_for(*copy, app, "")};
+}
+
 }  // namespace
 
 void OwnRemains::take(const Now& now, const CopySeen& seen) {
@@ -77,13 +97,15 @@ void OwnRemains::tell_loss(const Now& now, const Observation& observed, Effects&
     return;
   const record::Loss loss{observed.state.complete_until_ms, unix_ms(now.wall),
                           observed.config.name};
-  if (view.losses().contains(record::loss_key(observed.config.app, loss))) {
+  const std::string& app = observed.config.app;
+  if (view.losses().contains(record::loss_key(app, loss)) || restores_instead_of_copy(view)) {
     NodeState next = observed.state;
     next.has_untold_loss = false;
     return out.become(std::move(next));
   }
   tell_at_ = now.boot + kTellLossEvery;
-  out.ask(ViewChange{}, view.voter(), note_of(loss, observed.config.app), kTellLossEvery);
+  if (const auto txn = telling(now, observed, loss))
+    out.ask(ViewChange{}, view.voter(), *txn, kTellLossEvery);
 }
 
 std::optional<gossip::Remains> OwnRemains::remains(const Observation& observed) const {

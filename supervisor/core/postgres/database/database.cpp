@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/postgres/database/own_name.hpp"
 
 namespace fluxpg::supervisor {
@@ -18,7 +19,8 @@ bool Database::may_run_patroni(const Observation& observed, Effects& out) {
   if (observed.host.patroni.is_up())
     return name.empty();
   // Its start would name this older copy as the database, and so end the restore.
-  if (cluster().awaits_restore() && observed.host.postgres_data)
+  const bool is_restored = cluster().awaits_restore() || restores_instead_of_copy(observed.view);
+  if ((is_restored && observed.host.postgres_data) || has_doubtful_kept_copy(observed))
     return false;
   return name.empty() && name_is_used_at(observed, cluster()).empty();
 }

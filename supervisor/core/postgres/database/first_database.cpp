@@ -25,7 +25,7 @@ bool meets_database(const Observation& observed) {
 bool founded_cluster_lacks_one(const Now& now, const Observation& observed) {
   const EtcdView& view = observed.view;
   const bool is_founded_without =
-      view.founded() && view.list_is_current(now) && !view.founded()->database;
+      view.founded() && view.list_is_current(now) && kept_copy(view) == nullptr;
   return is_founded_without && view.database().empty() && !observed.host.postgres_data;
 }
 

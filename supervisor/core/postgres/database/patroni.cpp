@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/observation/database_choice.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
@@ -112,16 +113,15 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   if (member_since_ == kNever && !guest)
     member_since_ = now.boot;
   // Patroni writes its configuration to etcd when it first holds the leader key.
-  const bool kept = view.founded() && view.founded()->database;
+  const bool kept = kept_copy(view) != nullptr;
   const bool first =
       view.patroni_initialized() || (leads_or_makes_database(observed) && (kept || !guest));
   if (!first && (kept || guest || now.boot - member_since_ < kDatabaseWait))
     return;
-  RunPatroni wanted{
-      patroni_hosts(observed),
-      kept && view.database().empty() ? view.founded()->database->system_id : view.database(),
-      by_name,
-      {}};
+  RunPatroni wanted{patroni_hosts(observed),
+                    kept && view.database().empty() ? kept_copy(view)->system_id : view.database(),
+                    by_name,
+                    {}};
   if (wanted.etcd_hosts.empty())
     return;
   const bool would_create = wanted.system_id_expected.empty() && !observed.host.postgres_data;
@@ -161,7 +161,7 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
 bool leads_or_makes_database(const Observation& observed) {
   if (!observed.view.founded())
     return false;
-  if (const auto& kept = observed.view.founded()->database)
+  if (const auto* kept = kept_copy(observed.view))
     return leads_database(observed, *kept);
   const auto by_address = [&observed](const verdict::Founder& a, const verdict::Founder& b) {
     return observed.address_of(a.node) < observed.address_of(b.node);
