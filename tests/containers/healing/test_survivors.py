@@ -1,5 +1,6 @@
 """Copies of the database are lost, and the cluster goes on from the best one that is left."""
 import re
+import shutil
 import time
 
 from cluster import QUICK, QUICK_REPAIRS
@@ -28,8 +29,8 @@ def promote_by_force(node):
     wait_until("the operator promotes it", lambda: node.exec(*promote, check=False) and node.is_primary(), step=5)
 
 
-def test_backups_win_over_an_older_copy(make_cluster):
-    cluster = make_cluster(start=False, settings=SETTINGS)
+def outdate_a_copy(cluster):
+    """Kills all nodes. Returns one that has the row 1, and the two that have the row 2 as well, like the backups."""
     folder_store(cluster)
     start_with_backup(cluster).sql("INSERT INTO t VALUES (1)")
     primary, (older, other) = cluster.wait_healthy(), cluster.standbys()
@@ -37,7 +38,25 @@ def test_backups_win_over_an_older_copy(make_cluster):
     primary.sql("INSERT INTO t VALUES (2)")
     archive(primary)
     cluster.kill(primary, other)
-    for node in (primary, other):
+    return older, (primary, other)
+
+
+def test_backups_win_over_a_copy_without_etcd(make_cluster):
+    cluster = make_cluster(start=False, settings=SETTINGS)
+    older, others = outdate_a_copy(cluster)
+    shutil.rmtree(older.folder / "etcd/data")
+    for node in others:
+        node.wipe()
+    cluster.start(*cluster.nodes)
+    wait_until("the loss is announced", lambda: says(older, "went on from its backups"), timeout=420)
+    assert numbers(cluster.wait_streaming()) == [1, 2]
+    assert numbers(older) == [1, 2]
+
+
+def test_backups_win_over_an_older_copy(make_cluster):
+    cluster = make_cluster(start=False, settings=SETTINGS)
+    older, others = outdate_a_copy(cluster)
+    for node in others:
         node.wipe("postgres")
     cluster.start(*cluster.nodes)
     wait_for_status(older, "[recovery-waits]")
