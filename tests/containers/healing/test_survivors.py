@@ -1,6 +1,5 @@
 """Copies of the database are lost, and the cluster goes on from the best one that is left."""
 import re
-import shutil
 import time
 
 from cluster import QUICK, QUICK_REPAIRS
@@ -29,11 +28,24 @@ def promote_by_force(node):
     wait_until("the operator promotes it", lambda: node.exec(*promote, check=False) and node.is_primary(), step=5)
 
 
-def outdate_a_copy(cluster):
+def take_etcd_from(cluster, node, others):
+    """An evicted node sets its etcd data aside when it returns. It gets no new seat, because it is unlisted."""
+    node.kill()
+    cluster.list(others, instances=3)
+    wait_until("it is evicted", lambda: len(voters(others[0])) == 2, step=3)
+    node.start()
+    wait_until("its etcd data is set aside", lambda: any(node.folder.glob("etcd/data.set-aside-*")))
+    wait_until("it has left its cluster", lambda: not (node.folder / "etcd/data/member").exists())
+    time.sleep(5)  # it saves that with its next step
+
+
+def outdate_a_copy(cluster, keeps_etcd=True):
     """Kills all nodes. Returns one that has the row 1, and the two that have the row 2 as well, like the backups."""
     folder_store(cluster)
     start_with_backup(cluster).sql("INSERT INTO t VALUES (1)")
     primary, (older, other) = cluster.wait_healthy(), cluster.standbys()
+    if not keeps_etcd:
+        take_etcd_from(cluster, older, [primary, other])
     older.kill()
     primary.sql("INSERT INTO t VALUES (2)")
     archive(primary)
@@ -43,10 +55,10 @@ def outdate_a_copy(cluster):
 
 def test_backups_win_over_a_copy_without_etcd(make_cluster):
     cluster = make_cluster(start=False, settings=SETTINGS)
-    older, others = outdate_a_copy(cluster)
-    shutil.rmtree(older.folder / "etcd/data")
+    older, others = outdate_a_copy(cluster, keeps_etcd=False)
     for node in others:
         node.wipe()
+    cluster.list(cluster.nodes)
     cluster.start(*cluster.nodes)
     wait_until("the loss is announced", lambda: says(older, "went on from its backups"), timeout=420)
     assert numbers(cluster.wait_streaming()) == [1, 2]
