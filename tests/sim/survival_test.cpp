@@ -113,6 +113,10 @@ TEST(Survival, BackupsWinOverACopyWithoutEtcd) {
   sim.run_for(minutes(5));
   sim.remove(sim.p), sim.remove(sim.a);
   sim.start(sim.b), sim.start(3), sim.start(4);
+  const auto is_founded = [&] { return sim.etcd().clusters().size() == 2 && sim.is_member(sim.b); };
+  // Small steps, so that the restart comes before the founder has asked for the restore.
+  for (const TimePoint end = sim.now() + minutes(30); sim.now() < end && !is_founded();) sim.run_for(milliseconds(10));
+  sim.stop_container(sim.b), sim.start(sim.b);  // it forgets what it has seen in the repository
   ASSERT_TRUE(sim.commits_within(minutes(30)));
   EXPECT_TRUE(sim.counts().contains("happened: a restore"));
   EXPECT_TRUE(sim.streams_within(sim.b, minutes(5)));
