@@ -472,6 +472,14 @@
       text: '!copy->holders.empty()'
       becomes: true
 
+- name: founds-before-the-best-copy-is-known
+  what: founds a cluster over its copy while the backups cannot be restored yet
+  test: sim_test Survival.OutdatedGuestAwaitsANodeForTheRestore
+  changes:
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: '!wait && !copy && observed.past.backups'
+      becomes: false
+
 - name: starts-a-doubtful-copy
   what: starts the copy of a founder before it is compared with the backups
   test: sim_test Survival.BackupsWinOverACopyWithoutEtcd

@@ -123,6 +123,22 @@ TEST(Survival, BackupsWinOverACopyWithoutEtcd) {
   EXPECT_PRED_FORMAT2(testing::IsSubstring, "from its backups", sim.said(sim.b, "commits-may-be-lost"));
 }
 
+TEST(Survival, OutdatedGuestAwaitsANodeForTheRestore) {
+  Survivors sim({.first_database = {.has_repository = true}});
+  sim.start(3);
+  ASSERT_TRUE(sim.streams_within(3, minutes(3)));
+  sim.run_for(seconds(30));
+  sim.stop_container(3);
+  sim.run_for(minutes(5));
+  sim.remove(0), sim.remove(1), sim.remove(2);
+  sim.start(3);
+  sim.run_for(minutes(15));
+  const auto awaits_new_node = [](const supervisor::Activity& doing) { return doing.waits_for.contains("a new node that restores"); };
+  EXPECT_TRUE(std::ranges::any_of(sim.snapshot(3).doing, awaits_new_node));
+  sim.start(4), sim.start(5);
+  EXPECT_TRUE(sim.commits_within(minutes(30)));
+}
+
 TEST(Survival, EmptyVotersSayThatTheDatabaseIsLost) {
   Survivors sim;
   replace_standbys_slowly(sim);
