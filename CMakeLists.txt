@@ -113,30 +113,7 @@ if(FLUXPG_TESTS)
   enable_testing()
   find_package(GTest CONFIG REQUIRED)
   include(GoogleTest)
-  # All that the tests of one label run. tests/run builds only the targets of its tiers.
-  foreach(label unit tidy scenarios sim proof seeds native harness bench fuzz)
-    add_custom_target(tests-${label})
-  endforeach()
-  # A test program: LABEL is one of unit, native, bench, fuzz (tests/run picks by label).
-  function(fluxpg_test name label)
-    cmake_parse_arguments(arg "" "TIMEOUT" "LINK;SOURCES" ${ARGN})
-    add_executable(${name} ${arg_SOURCES})
-    fluxpg_target(${name})
-    add_dependencies(tests-${label} ${name})
-    if(label STREQUAL "sim")  # other tests take longer to compile than to run
-      target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
-    endif()
-    target_link_libraries(${name} PRIVATE ${arg_LINK} fluxpg_test_paths GTest::gtest_main GTest::gmock)
-    if(NOT arg_TIMEOUT)
-      set(arg_TIMEOUT 120)  # against a test that hangs; a busy machine is no reason
-    endif()
-    if(label STREQUAL "native")
-      set(alone RUN_SERIAL TRUE)  # fixed ports, and steps of real etcds that are compared one by one
-    endif()
-    # A printed parameter can hold addresses. They would give the test a new name with each build, and its pass would be forgotten.
-    gtest_discover_tests(${name} NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-                         PROPERTIES LABELS ${label} TIMEOUT ${arg_TIMEOUT} ${alone})
-  endfunction()
+  include(tests/cmake/kinds.cmake)
 endif()
 
 set(version_source ${PROJECT_BINARY_DIR}/version.cpp)

@@ -1,4 +1,4 @@
-# Runs the tests for each push. This workflow has never run. See docs/internals/releasing.md.
+# Runs the tests for each push. See docs/internals/releasing.md.
 name: push
 
 on:
@@ -14,9 +14,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
-          fetch-depth: 0  # the tests build earlier releases
+          fetch-depth: 0  # the tests build the last release
           persist-credentials: false
       - run: tests/in-container --privileged docker/up
       - run: tests/in-container --privileged .ci/run

@@ -12,23 +12,18 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
-          fetch-depth: 0  # the tests build earlier releases
+          fetch-depth: 0  # for the commits that the results name
           persist-credentials: false
 
       - name: Check that the tag names the version of the source
         run: grep -F "project(fluxpg VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
 
-      - name: Test and build
-        run: |
-          tests/in-container --privileged bash -euc '
-            docker/engine
-            .ci/run
-            docker/release
-            FLUXPG_RELEASE=build/release tests/run containers -k test_release'
+      - name: Check the results of the shards, build, and test the files
+        run: tests/in-container --privileged docker/release
 
       - name: Publish the images
         env:

@@ -1,4 +1,4 @@
-# Runs the README's commands on what Debian has this week. This workflow has never run. See docs/internals/releasing.md.
+# Runs the weekly tests, and the README's commands on what Debian has this week. See docs/internals/releasing.md.
 name: weekly
 
 on:
@@ -10,6 +10,20 @@ permissions:
   contents: read
 
 jobs:
+  tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        quarter: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0  # the tests build earlier releases
+          persist-credentials: false
+      - run: tests/in-container --privileged .ci/run weekly/${{ matrix.quarter }}
+
   readme:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -18,7 +32,7 @@ jobs:
       matrix:
         debian: [bookworm, trixie]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - run: tests/in-container --on debian:${{ matrix.debian }} --privileged docker/up
@@ -30,7 +44,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - run: docker/build --build-arg "PG_MAJORS=17 18"

@@ -36,7 +36,7 @@ if(FLUXPG_IMAGE)
   target_sources(fluxpgd PRIVATE $<TARGET_OBJECTS:fluxpg_daemon>)  # the linker keeps the first copy of a template
 else()
   fluxpg_unit(fluxpg_simulator policy simulation faults)
-  set(optimised fluxpg-sim fluxpg_simulator fluxpg_scenario fluxpg_etcd_model fluxpg_formats fluxpg_base)
+  set(optimised fluxpg_sim_program fluxpg_cores fluxpg_simulator fluxpg_scenario fluxpg_etcd_model fluxpg_formats fluxpg_base)
 endif()
 foreach(target ${optimised})
   target_compile_options(${target} PRIVATE -O1)

@@ -156,6 +156,8 @@ CLI::App* define_run(CLI::App& app, Wanted& wanted, bool& original) {
                 "goes to standard error");
   run->add_flag("--brief", wanted.options.brief,
                 "end each scenario as soon as its expectations with 'after' are met");
+  run->add_flag("--until-decided", wanted.options.until_decided,
+                "end each scenario when its faults are over and all its expectations are met");
   run->add_flag(
       "--keep", wanted.options.keep,
       "leave the containers until the next run; with several rounds, end after a failed one");

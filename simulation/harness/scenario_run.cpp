@@ -330,7 +330,8 @@ class Stage {
     const Scenario patient = with_patience(scenario, seconds(options_.patience_seconds));
     scenario::ScenarioRunner runner(patient, world);
     const auto is_over = [&] {
-      return runner.over() || (world.now() >= scenario.lasts && could_finish(runner));
+      return runner.over() || (options_.until_decided && runner.decided()) ||
+             (world.now() >= scenario.lasts && could_finish(runner));
     };
     Duration complete{};  // when all voters worked for the last time
     bool incomplete = false;

@@ -30,6 +30,7 @@ struct RunOptions {
   std::vector<std::string> environment;  // NAME=VALUE, for every node
   bool keep = false;
   bool brief = false;                // a scenario ends as soon as its expectations are met
+  bool until_decided = false;        // a scenario ends when nothing is left to play or to expect
   std::size_t patience_seconds = 0;  // added to the `within` of each expectation
   std::string report;                // folder for one HTML page per run; empty: none
   // All rounds share a cluster, clients also use the pool, and every node must have every row.

@@ -2,5 +2,9 @@ set(sources main.cpp commands.cpp compare.cpp conditions.cpp lives.cpp poisson.c
 if(NOT FLUXPG_SANITIZE)
   list(APPEND sources memory.cpp)
 endif()
-fluxpg_program(fluxpg-sim ${sources})
-target_link_libraries(fluxpg-sim PRIVATE fluxpg_faults fluxpg_life fluxpg_chart nlohmann_json::nlohmann_json CLI11::CLI11 Threads::Threads)
+add_library(fluxpg_sim_program OBJECT ${sources})
+fluxpg_target(fluxpg_sim_program)
+target_link_libraries(fluxpg_sim_program PRIVATE fluxpg_faults fluxpg_life fluxpg_chart nlohmann_json::nlohmann_json CLI11::CLI11
+  Threads::Threads)
+fluxpg_program(fluxpg-sim)
+target_link_libraries(fluxpg-sim PRIVATE fluxpg_sim_program)

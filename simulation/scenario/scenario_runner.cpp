@@ -92,6 +92,7 @@ void ScenarioRunner::advance_step(const Step& step, StepState& state) {
 
 void ScenarioRunner::carry_out(const Step& step) {
   const Fault& fault = step.fault;
+  faults_end_ = std::max(faults_end_, world_.now() + fault.lasts.value_or(Duration{}));
   const ResolvedFault deed{fault.name,  find_all(fault.on), find_all(fault.to),
                            fault.lasts, fault.backend,      fault.with};
   const bool nobody = deed.on.empty() != fault.on.empty() || deed.to.empty() != fault.to.empty();
@@ -150,6 +151,21 @@ bool ScenarioRunner::answered() const {
     any = true;
   }
   return any;
+}
+
+bool ScenarioRunner::decided() const {
+  for (std::size_t i = 0; i < steps_.size(); ++i) {
+    if (steps_[i].done < scenario_.steps[i].times)
+      return false;
+  }
+  for (std::size_t i = 0; i < nevers_.size(); ++i) {
+    const Never& never = scenario_.nevers[i];
+    const bool has_own_time = never.until || begin(never.since) != Duration{};
+    if (has_own_time && !nevers_[i].settled)
+      return false;
+  }
+  return world_.now() > faults_end_ && !expectations_.empty() &&
+         std::ranges::all_of(expectations_, &Judged::settled);
 }
 
 void ScenarioRunner::finish() {

@@ -27,6 +27,9 @@ class ScenarioRunner {
   // True if all faults have begun, and each expectation with `after` was met. False if there is no
   // such expectation.
   bool answered() const;
+  // True if all faults are over, all expectations are judged, and each `never` with a time of its
+  // own has had that time. False without any expectation, because such a scenario only watches.
+  bool decided() const;
   // Call this at the end. Faults and expectations that are still open then count as failures.
   void finish();
   const std::vector<Failure>& failures() const { return failures_; }
@@ -66,6 +69,7 @@ class ScenarioRunner {
   World& world_;
   std::map<std::string, Node> named_;
   std::map<std::string, Duration> happened_;  // time of each step
+  Duration faults_end_{};                     // of those that have begun, and have an end
   std::vector<StepState> steps_;
   std::vector<Judged> expectations_;
   std::vector<Judged> nevers_;

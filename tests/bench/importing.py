@@ -86,7 +86,7 @@ def main():
     parser.add_argument("--kill", action="store_true", help="kill the importing node half-way, and write no result")
     options = parser.parse_args()
     if "FLUXPG_IMAGE" not in os.environ:
-        run("tests/harness/image", cwd=ROOT, timeout=HOURS)
+        run("docker/build", cwd=ROOT, timeout=HOURS)
     runs = [one_run(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), options) for _ in range(options.runs)]
     print("The contents are equal.", json.dumps(runs))
     if not options.kill:

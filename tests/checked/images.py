@@ -1,5 +1,4 @@
 """Variants of the image: one with the mutants of the module and the pool, and one in which all programs check their assertions."""
-import fcntl
 import os
 import pathlib
 import shutil
@@ -10,7 +9,7 @@ import tempfile
 
 from applications import major_of, stage
 from cluster import ROOT
-from waiting import run
+from waiting import locked, run
 
 HERE = pathlib.Path(__file__).resolve().parent
 MUTANTS = ROOT / "tests/mutants"
@@ -18,8 +17,7 @@ MUTANTS = ROOT / "tests/mutants"
 
 def _build(target, dockerfile, context, image, **arguments):
     """Returns the id of the new image."""
-    with open(__file__) as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(__file__):
         arguments |= {"IMAGE": image, "POOL": stage("pool"), "MODULE": stage("module", major_of(image))}
         options = [f"--build-arg={name}={value}" for name, value in arguments.items()]
         return run("docker", "build", "-q", "-t", f"fluxpg-test:{target}", f"--target={target}", "-f", dockerfile, *options, context,
@@ -41,7 +39,7 @@ def with_mutants(image):
 
 def play(image, test, **variables):
     """Runs another test on that image, and returns pytest's output."""
-    command = [sys.executable, "-m", "pytest", "-q", "-rP", "--tb=short", "-p", "no:cacheprovider", str(ROOT / "tests" / test)]
+    command = [sys.executable, "-m", "pytest", "-q", "-rP", "--tb=short", str(ROOT / "tests" / test)]
     with subprocess.Popen(command, env=os.environ | {"FLUXPG_IMAGE": image} | variables, stdout=subprocess.PIPE, text=True) as child:
         try:
             output = child.communicate(timeout=3600)[0]

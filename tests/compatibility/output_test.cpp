@@ -109,7 +109,7 @@ TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
   }
 }
 
-// The reports print whichever counters they get, so the tests above miss a rename where the counting happens. The tier `update`
+// The reports print whichever counters they get, so the tests above miss a rename where the counting happens. tests/update
 // compares running daemons.
 TEST(Compatibility, DaemonStillNamesEachCounterAndEvent) {
   std::string code;

@@ -21,7 +21,8 @@ VARIABLES = {"APP_NAME": "shop", "POSTGRES_SUPERUSER_PASSWORD": "superuser-of-th
              "POSTGRES_REPLICATION_PASSWORD": "replicator-of-the-test"}
 # Docker refuses a subnet that one of its networks has. It does not know those of the test hosts, so these have a range of their own.
 PREPARED_SUBNETS = [f"198.19.{third}" for third in range(16)]
-OTHER_SUBNETS = [f"198.19.{third}" for third in range(16, 224)]
+OTHER_SUBNETS = [f"198.19.{third}" for third in range(16, 176)]
+FROZEN_SUBNETS = [f"198.19.{third}" for third in range(176, 224)]
 SUBNETS_OF_TEST_HOSTS = [f"198.19.{third}" for third in range(224, 256)]
 # Settings of fluxpgd with which an eviction takes 20 s instead of 80 s.
 QUICK = {"flux": {"poll_period": "2s"}, "listing": {"absence_window": "10s"},
@@ -115,10 +116,10 @@ class Node:
     def ctl(self, *arguments, **options):
         """Runs fluxpgctl, and leaves the exit code to the caller."""
         call = self._poll if arguments in (("status",), ("--json", "status")) else self.exec
-        for _ in range(10):  # a busy daemon may need longer than fluxpgctl waits
-            answer = call("fluxpgctl", *arguments, check=False, **options)
-            if "within two seconds" not in answer.stderr:
-                break
+        answer = call("fluxpgctl", *arguments, check=False, **options)
+        if "within two seconds" in answer.stderr:  # its exit code would pass for a refusal, or for a sick cluster
+            print(f"{self}: {answer.stderr}")
+            raise CommandFailed(answer.returncode, answer.args, answer.stdout, answer.stderr)
         return answer
 
     def ctl_json(self, *arguments):

@@ -57,10 +57,12 @@ def contents(session):
 
 
 class Source:
-    def __init__(self, host):
-        self.host = host
-        with socket.create_server((host, 0)) as probe:
-            self.port = probe.getsockname()[1]
+    def __init__(self, host, port=None):
+        """Without a port, it takes a free one of this machine."""
+        self.host, self.port = host, port
+        if port is None:
+            with socket.create_server((host, 0)) as probe:
+                self.port = probe.getsockname()[1]
 
     def url(self, password=PASSWORD, database="shop"):
         return f"postgresql://postgres:{password}@{self.host}:{self.port}/{database}"

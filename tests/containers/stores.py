@@ -1,11 +1,10 @@
 """Stores for the backups of a test cluster. Make one before the nodes start."""
-import fcntl
 import json
 import os
 import pathlib
 import re
 
-from waiting import run, wait_until
+from waiting import locked, run, wait_until
 
 POSTGRES = 999  # the user's id in the image
 STORE = 8  # the host of a store in the cluster's network
@@ -26,7 +25,7 @@ def configure(cluster, env, args=()):
 def folder_store(cluster):
     """Returns a folder of this machine that all nodes use as their store. A test can damage it file by file."""
     folder = cluster.folder / "store"
-    folder.mkdir()
+    folder.mkdir(exist_ok=True)
     os.chown(folder, POSTGRES, POSTGRES)
     configure(cluster, {"BACKUP_TYPE": "posix"}, [f"--volume={folder}:/{cluster.env['APP_NAME']}"])
     return folder
@@ -34,8 +33,7 @@ def folder_store(cluster):
 
 def server_image(name, steps):
     """Docker's cache keeps it."""
-    with open(__file__) as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(__file__):
         run("docker", "build", "-q", "-t", f"fluxpg-test:{name}", "-", timeout=1800,
             input=f"FROM debian:trixie-slim\nENV DEBIAN_FRONTEND=noninteractive\nRUN apt-get update && {steps}")
     return f"fluxpg-test:{name}"

@@ -1,4 +1,6 @@
 """Commands and conditions with deadlines. A deadline only ends a test that hangs, so it is long enough for a busy machine."""
+import contextlib
+import fcntl
 import http.client
 import subprocess
 import time
@@ -22,6 +24,14 @@ def run(*command, check=True, timeout=PATIENCE, input="", **options):
     if check and result.returncode != 0:
         raise CommandFailed(result.returncode, words, result.stdout, result.stderr)
     return result
+
+
+@contextlib.contextmanager
+def locked(file):
+    """Waits until no other process is in such a block for this file."""
+    with open(file) as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def wait_until(what, condition, timeout=PATIENCE, step=1.0, quiet=False):

@@ -8,22 +8,22 @@ if(NOT FLUXPG_FUZZ)
             -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_BUILD_TYPE=Release -DFLUXPG_SANITIZE=fuzzer-no-link,address,undefined,float-cast-overflow
             "-DCMAKE_CXX_FLAGS_RELEASE=-O1 -gline-tables-only -D_GLIBCXX_ASSERTIONS"
     COMMAND ${CMAKE_COMMAND} --build ${folder} --target fuzzers)
-  add_dependencies(tests-fuzz fuzzers)
+  add_dependencies(tests-weekly fuzzers)
 
-  include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
   foreach(name ${fuzzers})
-    fluxpg_script_test(Fuzz.${name} fuzz 300 ${CMAKE_CURRENT_SOURCE_DIR}/fuzz.py --build ${folder} ${name})
+    fluxpg_script_test(Fuzz.${name} weekly 300 ${CMAKE_CURRENT_SOURCE_DIR}/fuzz.py --build ${folder} ${name})
+    set_tests_properties(Fuzz.${name} PROPERTIES PROCESSORS 2)
   endforeach()
 
-  # The quick tier compiles the fuzzers' sources, so that a changed parser cannot break them unnoticed.
+  # Each change compiles the fuzzers' sources, so that a changed parser cannot break them unnoticed.
   list(TRANSFORM fuzzers APPEND _fuzz.cpp OUTPUT_VARIABLE sources)
   add_library(fuzz_sources OBJECT ${sources})
   fluxpg_target(fuzz_sources)
   set_target_properties(fuzz_sources PROPERTIES UNITY_BUILD OFF)  # each has the same entry point
   target_compile_options(fuzz_sources PRIVATE -O0)
-  add_dependencies(tests-unit fuzz_sources)
+  add_dependencies(tests-lint fuzz_sources)
 
-  fluxpg_test(bad_bytes_test unit LINK fluxpg_checks fluxpg_status_protocol SOURCES bad_bytes_test.cpp)
+  fluxpg_test(bad_bytes_test quick LINK fluxpg_checks fluxpg_status_protocol SOURCES bad_bytes_test.cpp)
   return()
 endif()
 

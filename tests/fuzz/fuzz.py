@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs one fuzzer that `tests/run fuzz` has built. It starts from the samples, and from what earlier runs kept.
+"""Runs one fuzzer that `tests/run weekly -k Fuzz` has built. It starts from the samples, and from what earlier runs kept.
 
 An input that fails is saved as build/fuzz/NAME-crash-HASH. `build/fuzz/bin/NAME_fuzz FILE` plays it again.
 """
@@ -63,7 +63,7 @@ def main() -> int:
     options = parser.parse_args()
     program = options.build / "bin" / f"{options.name}_fuzz"
     if not program.exists():
-        parser.error(f"{program} is missing: `tests/run fuzz` builds it")
+        parser.error(f"{program} is missing: `tests/run weekly -k Fuzz` builds it")
     if options.seconds < 1:
         parser.error("--seconds must be 1 or more")
     corpus = options.build / "corpus" / options.name

@@ -6,7 +6,6 @@ tidy.py runs clang-tidy on the product. Both need the files that `cmake --preset
 import argparse
 import collections
 import concurrent.futures
-import functools
 import json
 import os
 import pathlib
@@ -15,8 +14,8 @@ import shlex
 import subprocess
 import sys
 
+import clang_tidy
 import house
-import tidy_cache
 
 PYTHON = "/usr/bin/python3"  # Debian's packages install their modules for this one
 
@@ -56,7 +55,7 @@ def mypy(files, build):
                *names]
 
 
-def clang_tidy(files, build):
+def tidy(files, build):
     """Files that the build compiles together are checked together, because most of the time goes into GoogleTest's headers."""
     commands = json.loads((build / "compile_commands.json").read_text())
     defines = {word.split("=")[0]: word for entry in commands for word in shlex.split(entry["command"]) if word.startswith("-D")}
@@ -69,17 +68,16 @@ def clang_tidy(files, build):
     for names in groups.values():
         unit = build / "lint" / (names[0].replace("/", "-") + ".cxx")
         unit.write_text("".join(f'#include "{name}"\n' for name in names))
-        yield functools.partial(tidy_cache.run, pathlib.Path.cwd(), unit, [f"--header-filter=({'|'.join(names)})$"],
-                                ["-std=c++23", "-I.", f"-I{build}/include", f"-I{build}/mutants", *defines.values()])
+        yield clang_tidy.command(pathlib.Path.cwd(), unit, [f"--header-filter=({'|'.join(names)})$"],
+                                 ["-std=c++23", "-I.", f"-I{build}/include", f"-I{build}/mutants", *defines.values()])
 
 
 TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": ("shell", shellcheck),
-         "cppcheck": ("c", cppcheck), "clang-tidy": ("c++", clang_tidy)}
+         "cppcheck": ("c", cppcheck), "clang-tidy": ("c++", tidy)}
 
 
 def passes(command):
-    """`command` is a list of words, or a function that runs one."""
-    done = command() if callable(command) else subprocess.run(command, capture_output=True, text=True)
+    done = subprocess.run(command, capture_output=True, text=True)
     if done.returncode != 0:
         print(done.stdout + done.stderr, flush=True)
     return done.returncode == 0

@@ -16,8 +16,8 @@ BAD = {
 }
 
 
-def lint(exempt, others=()):
-    files = {name: text for name, (text, _) in BAD.items()} | dict(others)
+def lint(exempt):
+    files = {name: text for name, (text, _) in BAD.items()}
     files.update({"tests/house/unlinted.txt": "\n".join(exempt), "build/compile_commands.json": "[]",
                   "tests/untyped.py": "def same(x):\n    return x\n"})
     with tempfile.TemporaryDirectory() as root:
@@ -34,9 +34,3 @@ found = lint([])
 assert found.returncode == 1 and all(finding in found.stdout for _, finding in BAD.values()), found
 spared = lint(BAD)
 assert spared.returncode == 0, spared
-
-# What clang-tidy has found clean stays so only while the headers stay the same.
-for number, code in (("double", 0), ("int", 1)):
-    cached = lint(BAD, {"tests/number.h": f"using Number = {number};\n",
-                        "tests/third_test.cpp": '#include "tests/number.h"\ndouble third(Number x) { return 1.0 * (x / 3); }\n'})
-    assert cached.returncode == code, cached

@@ -11,10 +11,11 @@ import pathlib
 import re
 import shlex
 import shutil
+import subprocess
 import sys
 import tempfile
 
-import tidy_cache
+import clang_tidy
 
 BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", "build")).resolve()
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -57,7 +58,7 @@ def flags(files):
 def check(files):
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
         print(*(f'#include "{file}"' for file in files), sep="\n", file=unit, flush=True)
-        done = tidy_cache.run(ROOT, unit.name, [], flags(files))
+        done = subprocess.run(clang_tidy.command(ROOT, unit.name, [], flags(files)), capture_output=True, text=True)
     clash = re.search(r".*\[clang-diagnostic-error\]", done.stdout)
     if clash and len(files) > 1:
         print(f"checking {len(files)} files one by one, because of: {clash[0]}", flush=True)
@@ -66,8 +67,8 @@ def check(files):
 
 
 def main():
-    if shutil.which(tidy_cache.PROGRAM) is None:
-        print(f"skipped: {tidy_cache.PROGRAM} is not installed")
+    if shutil.which(clang_tidy.PROGRAM) is None:
+        print(f"skipped: {clang_tidy.PROGRAM} is not installed")
         return 77
     files = sources(sys.argv[1] if len(sys.argv) > 1 else "")
     failed = not files

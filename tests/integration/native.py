@@ -151,11 +151,9 @@ redirect_stderr=true
     def get(self, key):
         return json.loads(self.etcdctl("get", "--print-value-only", f"/fluxpg/{APP}/{key}").stdout or "null")
 
-    def ctl(self, *arguments, check=False, attempts=5):
-        for _ in range(attempts):  # a busy daemon may need longer than fluxpgctl waits
-            answer = run(f"{BIN}/fluxpgctl", "--socket", f"{self.home}/run/status.sock", *arguments, check=False)
-            if "within two seconds" not in answer.stderr:
-                break
+    def ctl(self, *arguments, check=False):
+        answer = run(f"{BIN}/fluxpgctl", "--socket", f"{self.home}/run/status.sock", *arguments, check=False)
+        assert "within two seconds" not in answer.stderr, answer.stderr  # its exit code would pass for that of a sick cluster
         if check:
             answer.check_returncode()
         return answer

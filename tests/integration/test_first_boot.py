@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Bootstrap, joining and restarts with a real etcd. usage: test_first_boot.py SCENARIO [ROUNDS] | --list
 
-FLUXPG_LONG=1 runs the full counts (tests/README.md)."""
+FLUXPG_LONG=1 runs the full counts, as the weekly tests do."""
 import contextlib
 import os
 import random
@@ -154,7 +154,7 @@ def joining_survives_killed_processes(kills=100 if LONG else 5):
         check(not bad, f"unlinked in a data folder: {bad[:3]}")
 
 
-def empty_node_becomes_voter(rounds=20):
+def empty_node_becomes_voter(rounds=20 if LONG else 1):
     """Measures how fast an empty node becomes a voter if there is a free slot."""
     with Life(3, fixed_addresses=True) as c:
         c.start()

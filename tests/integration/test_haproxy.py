@@ -204,9 +204,12 @@ def gateway_of_public_host_is_a_stranger():
 
 
 if __name__ == "__main__":
-    if shutil.which("haproxy") is None:
+    scenarios = {scenario.__name__: scenario for scenario in (clients_reach_the_primary, client_learns_that_its_server_is_gone,
+                                                              only_the_leader_is_checked, gateway_of_public_host_is_a_stranger)}
+    if sys.argv[1] == "--list":
+        print(*scenarios, sep="\n")
+    elif shutil.which("haproxy") is None:
         print("skipped: needs haproxy")
         sys.exit(77)
-    scenarios = (clients_reach_the_primary, client_learns_that_its_server_is_gone, only_the_leader_is_checked,
-                 gateway_of_public_host_is_a_stranger)
-    {scenario.__name__: scenario for scenario in scenarios}[sys.argv[1]]()
+    else:
+        scenarios[sys.argv[1]]()

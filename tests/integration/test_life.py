@@ -50,7 +50,7 @@ def listening(node):
     return run("ip", "netns", "exec", node.ns, "ss", "-Hltn").stdout
 
 
-def new_address_is_healthy_soon(rounds=20):
+def new_address_is_healthy_soon(rounds=20 if LONG else 1):
     """Measures how long the nodes need after an address change."""
     with Life(3) as c:
         c.start()

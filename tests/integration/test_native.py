@@ -87,7 +87,7 @@ def wrong_api_answers_evict_no_live_voter():
             c.fault(mode)
             time.sleep(5)
             # status must not wait for the API, which has a timeout of 8 s. fluxpgctl gives up after 2 s.
-            check(c.nodes[0].ctl("status", attempts=2).returncode in (0, 1), f"status under {mode}")
+            check(c.nodes[0].ctl("status").returncode in (0, 1), f"status under {mode}")
         check(set(c.nodes[0].members()) == before, "a member was removed")
         check(removals(c.nodes[0]) == [], "a removal was decided")
 

@@ -65,7 +65,7 @@
       becomes: true
 
 - name: former-primary-waits-for-successor
-  test: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
+  test: containers/failover/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
   symptom: DID NOT RAISE
   changes:
     - file: database/extension/leases/former_primary.c
@@ -73,7 +73,7 @@
       becomes: return false;
 
 - name: former-primary-remembers
-  test: containers/healing/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
+  test: containers/failover/test_replaced_primary.py::test_primary_that_is_cut_off_gives_no_old_value
   symptom: may have been replaced
   changes:
     - file: database/extension/leases/former_primary.c
@@ -89,7 +89,7 @@
       becomes: '!OidIsValid(role)'
 
 - name: subscription-reports-wait
-  test: containers/test_capture.py::test_subscription_gets_again_what_a_failover_has_lost
+  test: containers/failover/test_capture.py::test_subscription_gets_again_what_a_failover_has_lost
   symptom: a row was skipped
   changes:
     - file: database/extension/subscriptions.c
@@ -183,7 +183,7 @@
       becomes: false
 
 - name: leader-key-is-evidence
-  test: containers/healing/test_replaced_primary.py::test_primary_answers_while_its_standbys_confirm_nothing
+  test: containers/failover/test_replaced_primary.py::test_primary_answers_while_its_standbys_confirm_nothing
   changes:
     - file: database/extension/leases/leadership.c
       text: return `has_key`;

@@ -7,7 +7,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${tables})
 execute_process(COMMAND ${mutate} --files OUTPUT_VARIABLE mutated_files OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 string(REPLACE "\n" ";" mutated_files "${mutated_files}")
 
-# The copies in C are only compiled for the tier `checked`. Writing them here notices a table that no longer fits.
+# The copies in C are only compiled for the shard `checked`. Writing them here notices a table that no longer fits.
 list(TRANSFORM mutated_files PREPEND ${copies}/ OUTPUT_VARIABLE written)
 add_custom_command(OUTPUT ${written} ${copies}/list.inc COMMAND ${mutate} ${copies}
                    DEPENDS ${mutated_files} ${tables} ${CMAKE_CURRENT_LIST_DIR}/mutate.py COMMENT "Writing the mutants" VERBATIM)
@@ -77,26 +77,24 @@ function(fluxpg_link_again program name)
 endfunction()
 
 if(FLUXPG_TESTS)
-  add_dependencies(tests-tidy write-mutants)  # clang-tidy reads list.inc
+  add_dependencies(tests-lint write-mutants)  # clang-tidy reads list.inc
 
   # The unit tests run the product's own sources. tests/sim/mutants.py runs them again as PROGRAM-mutants.
   foreach(test discovery_test gossip_core_test health_test life_test router_test sim_test supervisor_test upgrade_test verdict_test)
     fluxpg_link_again(${test} ${test}-mutants ${CMAKE_CURRENT_LIST_DIR}/from_environment.cpp)
     fluxpg_link_mutants(${test}-mutants)
-    add_dependencies(tests-proof ${test}-mutants)
+    add_dependencies(tests-core ${test}-mutants)
   endforeach()
 
   fluxpg_link_again(fluxpg-router fluxpg-router-without-leases ${CMAKE_CURRENT_LIST_DIR}/without_leases.cpp)
   fluxpg_link_mutants(fluxpg-router-without-leases)
-  add_dependencies(tests-harness fluxpg-router-without-leases)  # the harness's self-test mounts it into nodes
+  add_dependencies(tests-weekly fluxpg-router-without-leases)  # the harness's self-test mounts it into nodes
 
-  fluxpg_link_again(fluxpg-sim fluxpg-sim-of-sources)
-  add_dependencies(tests-sim fluxpg-sim-of-sources)
-
-  # These simulate whole clusters, and only the copy of the cores is optimised.
-  foreach(test dumps_test life_test setup_test sim_test upgrade_test)
-    fluxpg_link_mutants(${test})
-  endforeach()
+  # The scenarios and the quick seeds run in this one, so that the quick tests need no copies.
+  fluxpg_program(fluxpg-sim-of-sources)
+  target_link_libraries(fluxpg-sim-of-sources PRIVATE fluxpg_sim_program fluxpg_mutant_list)
+  add_dependencies(tests-quick fluxpg-sim-of-sources)
+  add_dependencies(tests-core fluxpg-sim-of-sources)
 endif()
 fluxpg_link_mutants(fluxpg-sim)
 if(TARGET fluxpg_cores_mutants)

@@ -101,7 +101,7 @@ def plain_results():
 
 
 @pytest.mark.parametrize("port, variables", WAYS.values(), ids=WAYS)
-@pytest.mark.parametrize("suite", [pytest.param(suite, marks=pytest.mark.together(suite)) for suite in SUITES])
+@pytest.mark.parametrize("suite", [pytest.param(suite, marks=pytest.mark.xdist_group(suite)) for suite in SUITES])
 def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, suite, port, variables):
     volume = f"--volume={suites}:/suites"
     # A dump would hold a snapshot, which changes what VACUUM reports.
@@ -132,7 +132,7 @@ def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, s
     cluster.assert_nothing_has_crashed()
 
 
-@pytest.mark.together("excuses")
+@pytest.mark.xdist_group("excuses")
 @pytest.mark.parametrize("order, is_excused", [("PSRabPS", True), ("PSaRbPS", True), ("PSRbaPS", False), ("PSRaPS", False),
                                                ("PSRabbPS", False), ("PaSbRPS", False), ("PSaRPbS", False), ("PSabPS", False), ("", False)])
 def test_only_late_notices_are_excused(tmp_path, order, is_excused):

@@ -25,7 +25,7 @@ TEST(Decision, NextRemoverFinishesOnce) {
     with_a_corpse(sim);
     ASSERT_TRUE(sim.run_until([&] { return sim.states().reached().count("decided") > 0; }, minutes(3))) << "seed " << seed;
     const std::size_t remover = sim.remover();
-    if (remover == sim.hosts()) continue;
+    ASSERT_LT(remover, sim.hosts()) << "seed " << seed << " has no remover";
     sim.host(remover).crash_in = seed % 12;
     sim.run_for(seconds(2));
     sim.run_for(minutes(4));
@@ -46,7 +46,7 @@ TEST(Decision, LateCallsAreHarmless) {
     with_a_corpse(sim);
     ASSERT_TRUE(sim.run_until([&] { return sim.states().reached().count("decided") > 0; }, minutes(3))) << "seed " << seed;
     const std::size_t remover = sim.remover();
-    if (remover == sim.hosts()) continue;
+    ASSERT_LT(remover, sim.hosts()) << "seed " << seed << " has no remover";
     sim.run_for(milliseconds(static_cast<std::int64_t>(seed)));
     sim.pause(remover);
     sim.run_for(seconds(30));

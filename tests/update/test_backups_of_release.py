@@ -1,11 +1,10 @@
 """A chain of backups that the last release has begun goes on, although that has stored small files in blocks."""
-from releases import LAST_RELEASE, needs, released_image
+from releases import LAST_RELEASE, released_image
 from stores import archive, backups, lose_all_nodes, signed_bucket, start_with_backup
 
 CONTENT = "SELECT sum(n), count(*) FROM (TABLE small0 UNION ALL TABLE small1 UNION ALL TABLE small2) all_rows"
 
 
-@needs(LAST_RELEASE)
 def test_chain_of_the_release_goes_on_and_restores_from_a_busy_bucket(make_cluster, image):
     cluster = make_cluster(1, start=False, image=released_image(LAST_RELEASE))
     bucket = signed_bucket(cluster)

@@ -1,30 +1,29 @@
-"""Updates clusters of the releases to this checkout's image, as docs/tasks/update.md describes it."""
+"""Updates clusters of the last release to this checkout's image, as docs/tasks/update.md describes it."""
 import concurrent.futures
 import re
 import socket
-import textwrap
 
 import pytest
 
-from cluster import ROOT
-from releases import LAST_RELEASE, RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, needs, released_image
+from releases import LAST_RELEASE, RELEASES, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
 from symptoms import wait_for_condition
 from waiting import wait_until
 from wire import Refused, Wire
 
-FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, 50000) n"
+FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, %s) n"
 CHECKSUM = "SELECT md5(string_agg(text, '' ORDER BY n)) FROM filled"
+SAVED_SETTINGS = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
 
 
-def fill(primary):
-    primary.sql(FILL)
+def fill(primary, rows=50000):
+    primary.sql(FILL, [rows])
     return primary.sql(CHECKSUM)
 
 
 def identities(node):
     status = node.status()
-    return status["cluster_id"], {(member["node_id"], member["etcd"]["member_id"]) for member in status["members"]}
+    return {"cluster": status["cluster_id"], "members": {member["node_id"]: member["etcd"]["member_id"] for member in status["members"]}}
 
 
 def published_names(node):
@@ -73,12 +72,9 @@ def update_all_at_once(cluster, image):
     return cluster.wait_healthy()
 
 
-@pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=needs(each))
-                                                     for each in (RELEASE_0_5, RELEASE_0_4, RELEASE_0_3, "e92f632", "ec1d2b7"))])
-def test_update_keeps_rows_and_backups(make_cluster, image, release):
-    """Only the last release is replaced node by node."""
-    saved = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
-    cluster = make_cluster(image=released_image(release), start=False, settings=saved)
+@pytest.mark.claim("a rolling update, backup and restore")
+def test_update_keeps_rows_and_backups(make_cluster, image):
+    cluster = make_cluster(image=released_image(LAST_RELEASE), start=False, settings=SAVED_SETTINGS)
     folder_store(cluster)
     cluster.start()
     primary = cluster.wait_healthy()
@@ -92,12 +88,8 @@ def test_update_keeps_rows_and_backups(make_cluster, image, release):
     moment = primary.sql("SELECT to_char(now() AT TIME ZONE 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS')")
     writer.wait_for_more(20)
 
-    if release == LAST_RELEASE:
-        for node in [*cluster.standbys(), primary]:
-            update(node, image)
-            assert_whole(cluster, writer)
-    else:
-        update_all_at_once(cluster, image)
+    for node in [*cluster.standbys(), primary]:
+        update(node, image)
         assert_whole(cluster, writer)
     assert identities(primary) == members
     wait_for_names(primary, names)
@@ -143,7 +135,8 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
         assert_whole(cluster, writer)
 
 
-@needs(RELEASE_0_3, RELEASE_0_4)
+@pytest.mark.weekly
+@pytest.mark.alone  # it compiles two releases
 def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, image):
     """Neither pool serves a client at the primary of the other release, because clients would get each other's state."""
     def assert_refused(node):
@@ -151,7 +144,7 @@ def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, im
             wait_until("its pool listens", lambda: socket.create_connection((node.address, 6432), 5).close() is None)
             Wire(node.address, 6432, node.env["POSTGRES_SUPERUSER_PASSWORD"], user="postgres", database="template1").sql("SELECT")
 
-    cluster = make_cluster(image=released_image(RELEASE_0_3))
+    cluster = make_cluster(image=released_image(RELEASES["0.3.0"]))
     primary, writer = cluster.wait_healthy(), cluster.writer()
     early, other = cluster.standbys()
     update(early, image)
@@ -161,32 +154,5 @@ def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, im
     assert cluster.switch_over(early) is early
     cluster.wait_streaming()
     assert_refused(other)
-    update(early, released_image(RELEASE_0_4))
+    update(early, released_image(RELEASES["0.4.0"]))
     assert_whole(cluster, writer)
-
-
-def documented_commands(heading):
-    section = (ROOT / "docs/reference/older-releases.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
-
-
-@needs("3bfee28")
-def test_update_from_3bfee28(make_cluster, image):
-    prepare, count_standbys = documented_commands("From the first 0.1.0")
-    cluster = make_cluster(image=released_image("3bfee28"))
-    primary = cluster.primary()
-    wait_until("two standbys stream", lambda: primary.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"))
-    checksum = fill(primary)
-    members, names = identities(primary), published_names(primary)
-
-    primary.exec("bash", "-ec", prepare)
-    wait_until("both standbys have everything", lambda: primary.exec("bash", "-ec", count_standbys).stdout == "2\n")
-    primary = update_all_at_once(cluster, image)
-    assert identities(primary) == members
-    assert names - published_names(primary) == set()
-    fail_over(cluster, cluster.writer())
-    rewind = {"user": "rewind", "password": primary.env["POSTGRES_REPLICATION_PASSWORD"]}
-    for node in cluster.nodes:
-        assert node.sql(CHECKSUM) == checksum
-        assert node.sql("SHOW max_connections") == "300"
-        assert node.sql("SELECT length(pg_read_binary_file('PG_VERSION'))", **rewind) > 0

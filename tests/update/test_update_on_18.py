@@ -1,5 +1,7 @@
 """A cluster that the last release has upgraded to PostgreSQL 18 is updated node by node."""
-from releases import LAST_RELEASE, needs, released_image
+import pytest
+
+from releases import LAST_RELEASE, released_image
 from test_update import CHECKSUM, assert_whole, fail_over, fill, identities, update
 from upgrade.upgrading import major_of, upgrade
 from waiting import wait_until
@@ -7,7 +9,8 @@ from waiting import wait_until
 WITH_18 = f"{LAST_RELEASE}-18"
 
 
-@needs(WITH_18)
+@pytest.mark.weekly
+@pytest.mark.alone  # it compiles PostgreSQL for that release
 def test_update_on_18_keeps_rows_and_both_ways_back(make_cluster, both_majors):
     cluster = make_cluster(image=released_image(WITH_18))
     checksum = fill(cluster.wait_healthy())

@@ -7,7 +7,7 @@ from test_dumps import backup, refusal
 from test_extract_into import dump
 from waiting import wait_until
 
-pytestmark = pytest.mark.together("code-in-database")
+pytestmark = pytest.mark.xdist_group("code-in-database")
 LIVE = {**APP, "dbname": "live"}
 AWKWARD = """
 CREATE EXTENSION vector; CREATE EXTENSION unaccent;

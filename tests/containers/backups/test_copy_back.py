@@ -5,7 +5,7 @@ import pytest
 
 from waiting import wait_until
 
-pytestmark = pytest.mark.together("copy-back")
+pytestmark = pytest.mark.xdist_group("copy-back")
 ORDERS = """
 CREATE EXTENSION lo; CREATE TABLE first (n int); INSERT INTO first VALUES (1);
 CREATE TABLE orders (id int PRIMARY KEY, note text, price numeric(8, 2), scan lo, more oid[]);

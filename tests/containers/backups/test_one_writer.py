@@ -8,7 +8,7 @@ import pytest
 from cluster import PGDATA
 from stores import (archive, backups, copy_beside, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, wait_for_status)
-from test_alerts import Receiver
+from operating.test_alerts import Receiver
 from waiting import wait_until
 
 
@@ -23,7 +23,7 @@ def back_up(node, n):
     node.exec("fluxpgctl", "backup", "now", "full")
 
 
-@pytest.mark.parametrize("store", ["folder", "s3"])
+@pytest.mark.parametrize("store", ["folder", pytest.param("s3", marks=pytest.mark.claim("backups in S3, and a drill"))])
 def test_drill_changes_nothing_in_the_store(make_cluster, store):
     cluster = make_cluster(1, start=False, env={"BACKUP_RETENTION_FULL": 2})
     (s3_store if store == "s3" else folder_store)(cluster)

@@ -28,7 +28,7 @@ def sftp_store(cluster):
 
 def azure_store(cluster):
     folder = cluster.folder / "azurite"
-    assert shutil.which("npm"), "`tests/run containers` installs npm"
+    assert shutil.which("npm"), "`tests/run backups` installs npm"
     run("npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund", *PACKAGES, timeout=900)
     command = "node /azurite/node_modules/.bin/azurite-blob --disableTelemetry --inMemoryPersistence --skipApiVersionCheck " \
               "--disableProductStyleUrl --blobHost 0.0.0.0 --blobPort 443 --cert /certificate --key /key"

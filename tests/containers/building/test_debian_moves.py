@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from stand_in import StandIn
-from test_quick_start import Checkout
+from manual.test_quick_start import Checkout
 from waiting import run, wait_until
 
 TOOLS = ("bash docker docker-compose "  # and the rest is POSIX

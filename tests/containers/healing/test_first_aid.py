@@ -3,7 +3,7 @@ import pytest
 
 from waiting import run
 
-pytestmark = pytest.mark.together("first_aid")
+pytestmark = pytest.mark.xdist_group("first_aid")
 SCRATCH = "pg_dynshmem pg_notify pg_replslot pg_serial pg_snapshots pg_stat pg_stat_tmp pg_subtrans"
 FOLDERS = [*SCRATCH.split(), "pg_commit_ts", "pg_logical/snapshots", "pg_logical/mappings", "pg_wal/archive_status", "pg_wal/summaries"]
 FILES = ["postmaster.pid", "postmaster.opts", "current_logfiles", "current_logfiles.tmp", "postgresql.auto.conf.tmp", "base/5/PG_VERSION",

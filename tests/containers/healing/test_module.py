@@ -109,7 +109,7 @@ def test_no_statement_is_read_after_its_transaction_has_ended(image):
         assert played.returncode == 0, played.stderr + box.shell("grep -A30 AddressSanitizer: old.log || true")
 
 
-@pytest.mark.together("one node")
+@pytest.mark.xdist_group("one node")
 def test_explain_of_a_statement_that_executes_itself_fails(shared_node):
     """A plain PostgreSQL cannot be the measure here, because it crashes."""
     with Wire(shared_node.address, 5433, APP["password"], user="app", database="appdb") as session:

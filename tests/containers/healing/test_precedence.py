@@ -18,7 +18,7 @@ def priorities(node, condition):
     return {nice for nice, in node.rows(f"SELECT {NICE_OF} FROM pg_stat_activity WHERE {condition}")} - {None}
 
 
-@pytest.mark.together("precedence")
+@pytest.mark.xdist_group("precedence")
 @pytest.mark.parametrize("port", [5432, 5433, 6432])
 @pytest.mark.parametrize("name", ["shop", "Patroni", "fluxpgd"])
 def test_client_yields_whatever_its_name(shared_node, port, name):
@@ -26,7 +26,7 @@ def test_client_yields_whatever_its_name(shared_node, port, name):
         assert priorities(shared_node, f"pid = {session.sql('SELECT pg_backend_pid()')}") == {LOWEST}
 
 
-@pytest.mark.together("precedence")
+@pytest.mark.xdist_group("precedence")
 def test_parallel_worker_yields(shared_node):
     with shared_node.connect(**APP) as session:
         session.sql("SET debug_parallel_query = on")
@@ -36,7 +36,7 @@ def test_parallel_worker_yields(shared_node):
         assert wait_until("it runs", lambda: priorities(shared_node, of_worker), step=0.1) == {LOWEST}
 
 
-@pytest.mark.together("precedence")
+@pytest.mark.xdist_group("precedence")
 def test_clone_yields(shared_node):
     shared_node.exec("sh", "-c", "timeout 20 pg_basebackup -U postgres -D /tmp/clone -r 32k -c fast -X none > /dev/null 2>&1 &")
     assert wait_until("it runs", lambda: priorities(shared_node, "query ~ '^BASE_BACKUP'"), step=0.1) == {LOWEST}

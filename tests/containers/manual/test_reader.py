@@ -4,7 +4,7 @@ import pytest
 from cluster import ROOT
 from reader import missing_lines
 
-pytestmark = pytest.mark.together("reader")
+pytestmark = pytest.mark.xdist_group("reader")
 
 
 @pytest.mark.parametrize("printed, is_same", [("shop: HEALTHY, 5 of 5\n  voters live", True), ("shop: DEGRADED, 2 of 3 voters live", False),

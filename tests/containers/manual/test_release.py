@@ -1,4 +1,4 @@
-"""The files of a release work without the checkout. FLUXPG_RELEASE names a folder that docker/release has filled."""
+"""The files of a release work without the checkout. FLUXPG_RELEASE names a folder that docker/package has filled."""
 import os
 import pathlib
 import re
@@ -9,11 +9,13 @@ from cluster import ROOT
 from example import run_example
 from waiting import run, wait_until
 
+pytestmark = [pytest.mark.weekly, pytest.mark.alone]  # docker/release runs them, too
+
 
 @pytest.fixture(scope="module")
 def release():
     if not os.environ.get("FLUXPG_RELEASE"):
-        run(ROOT / "docker/release", timeout=7200)
+        run(ROOT / "docker/package", timeout=7200)
     folder = pathlib.Path(os.environ.get("FLUXPG_RELEASE") or ROOT / "build/release").resolve()
     checked = run("sha256sum", "-c", "SHA256SUMS", cwd=folder).stdout
     return [folder / name for name in re.findall(r"(.*): OK", checked)]
@@ -23,8 +25,6 @@ def load(archive):
     return re.search(r"Loaded image: (\S+)", run("docker", "load", "-i", archive, timeout=600).stdout)[1]
 
 
-@pytest.mark.together("release")
-@pytest.mark.alone
 def test_package_shows_a_cluster_from_the_archive(release, make_cluster):
     package, archive, _ = release
     image = load(archive)
@@ -49,8 +49,6 @@ def test_package_shows_a_cluster_from_the_archive(release, make_cluster):
     assert "+".join(filter(None, labels)) + ")" in status and "Versions differ" not in status
 
 
-@pytest.mark.together("release")
-@pytest.mark.alone
 def test_package_and_archive_run_the_example(release, tmp_path):
     package, archive, _ = release
     image = load(archive)
@@ -60,8 +58,6 @@ def test_package_and_archive_run_the_example(release, tmp_path):
     run_example(example, image, tmp_path)
 
 
-@pytest.mark.together("release")
-@pytest.mark.alone
 def test_second_archive_adds_the_extensions(release):
     plain, extended = (load(archive) for archive in release[1:])
     assert extended == f"{plain}-extensions"

@@ -12,7 +12,7 @@ from cluster import QUICK, ROOT
 from reader import Reader, blocks, section, variables, with_docker_in
 from sources import APP, AS_APP
 from stores import configure, copy_beside, folder_store, start_with_backup, wait_for_status
-from test_alerts import Receiver
+from operating.test_alerts import Receiver
 from test_own_hosts import follow, site  # noqa: F401
 from waiting import run, wait_until
 
@@ -49,6 +49,7 @@ def test_manual_gets_started(site):  # noqa: F811
     site.reader.finish()
 
 
+@pytest.mark.claim("a gossip query, and the signed votes of an eviction")
 def test_manual_asks_the_gossip_layer(make_cluster):
     page, reader = "tasks/ask-gossip", Reader()
     cluster = make_cluster(prepared=True, settings=QUICK)

@@ -43,6 +43,7 @@ def under_load(source, *options):
     wait_until("its sessions have ended", lambda: not source.sql(sessions), step=0.02)
 
 
+@pytest.mark.claim("import")
 def test_following_survives_a_failover_and_finishes(make_cluster):
     cluster = make_cluster(start=False, env=FOLLOW)
     with followable(cluster) as source:

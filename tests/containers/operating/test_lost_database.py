@@ -3,6 +3,8 @@ import json
 import threading
 import time
 
+import pytest
+
 from flux_hosts import FluxApp
 from stores import (POSTGRES, S3_KEY, S3_SECRET, Bucket, accept_loss, archive, configure, folder_store, lose_all_nodes, numbers,
                     start_with_backup, status_text, wait_for_status)
@@ -54,6 +56,7 @@ def assert_waits(nodes, words):
         assert not (node.folder / "postgres/PG_VERSION").exists() and not (node.folder / "etcd/data/member").exists()
 
 
+@pytest.mark.claim("new nodes restore the backups by themselves")
 def test_rows_are_back_after_each_loss_of_all_volumes(make_cluster):
     app, _ = app_with_bucket(make_cluster, 3)
     cluster = app.cluster

@@ -21,7 +21,7 @@ def hinted_commands(node, change, **login):
     return re.findall(r": ((?:patronictl|fluxpgctl) .*)", refusal.value.diag.message_hint)
 
 
-@pytest.mark.together("three nodes")
+@pytest.mark.xdist_group("three nodes")
 def test_alter_system_is_refused_everywhere(shared_cluster):
     for node in shared_cluster.nodes:
         for port in (5432, 5433, 5434, 6432):

@@ -15,7 +15,7 @@ ASKS_FOR_TLS, ASKS_FOR_GSS = (struct.pack("!II", 8, code) for code in (80877103,
 LOGIN = struct.pack("!IHH", 33, 3, 0) + b"user\0app\0database\0appdb\0\0"
 REFUSAL = "an untrusted client must use TLS: connect with sslmode=require, or add the client's network to TRUSTED_NETWORKS"
 
-together = pytest.mark.together("untrusted")
+together = pytest.mark.xdist_group("untrusted")
 
 
 def distrust_the_test(cluster):

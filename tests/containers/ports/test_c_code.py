@@ -7,7 +7,7 @@ import pytest
 from cluster import ROOT
 from waiting import run
 
-pytestmark = pytest.mark.together("c code")
+pytestmark = pytest.mark.xdist_group("c code")
 # Left out besides those of .clang-tidy, because they report PostgreSQL's and PgBouncer's own macros, types and callbacks.
 CHECKS = "-misc-unused-parameters,-performance-no-int-to-ptr,-bugprone-sizeof-expression,-bugprone-invalid-enum-default-initialization"
 COPY = """cp -rL /headers /pgbouncer /usr/include /out \
@@ -34,6 +34,7 @@ def tidy(tmp_path_factory):
     return tidy
 
 
+@pytest.mark.claim("the C code is linted, like all other code")
 @pytest.mark.parametrize("part", ["extension", "pool"])
 def test_clang_tidy_finds_nothing(tidy, part):
     files = sorted((ROOT / "database" / part).rglob("*.c"))
@@ -43,6 +44,7 @@ def test_clang_tidy_finds_nothing(tidy, part):
     assert files and not findings
 
 
+@pytest.mark.weekly
 def test_clang_tidy_can_fail(tidy, tmp_path):
     (tmp_path / "half.c").write_text("#include <postgres.h>\ndouble half(int32 x) { return 1.0 * (x / 2); }\n")
     assert "bugprone-integer-division" in tidy(tmp_path / "half.c", "extension")

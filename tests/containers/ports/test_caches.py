@@ -3,7 +3,7 @@ import pytest
 
 from doors import outcome
 
-pytestmark = pytest.mark.together("few_sessions")
+pytestmark = pytest.mark.xdist_group("few_sessions")
 TENANTS = """DROP SCHEMA IF EXISTS north, south CASCADE; CREATE SCHEMA north; CREATE SCHEMA south;
 CREATE TABLE north.orders AS SELECT 100 AS net, 19 AS tax; CREATE TABLE south.orders AS SELECT 7 AS tax, 200 AS net;
 GRANT USAGE ON SCHEMA north, south TO PUBLIC; GRANT SELECT ON north.orders, south.orders TO PUBLIC; SET LOCAL check_function_bodies = off;

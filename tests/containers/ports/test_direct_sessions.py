@@ -8,7 +8,7 @@ from random_messages import SYNC, bind, execute, parse
 from waiting import run, wait_until
 from wire import Wire
 
-together = pytest.mark.together("direct_sessions")
+together = pytest.mark.xdist_group("direct_sessions")
 LOG_IN_AS_POOL = """import socket, ssl, struct, sys
 context = ssl._create_unverified_context()
 context.set_alpn_protocols(["fluxpg", "fluxpg-pooled", "postgresql"])

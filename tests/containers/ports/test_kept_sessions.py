@@ -80,6 +80,7 @@ def test_pinned_clients_leave_sessions_to_the_others(make_cluster):
     check_smaller_share(node)
 
 
+@pytest.mark.claim("sessions that outlast a failover")
 def test_state_outlasts_its_server_unless_it_is_pinned(make_cluster):
     def kill():
         old = cluster.primary()
@@ -120,7 +121,7 @@ def test_state_outlasts_its_server_unless_it_is_pinned(make_cluster):
                     waiting.result()
 
 
-@pytest.mark.together("three nodes")
+@pytest.mark.xdist_group("three nodes")
 def test_five_thousand_clients_keep_their_state(shared_cluster):
     def check(pair):
         number, session = pair

@@ -16,7 +16,7 @@ from symptoms import on_one_server
 from waiting import wait_until
 from wire import Wire, message, string
 
-few_sessions = pytest.mark.together("few_sessions")
+few_sessions = pytest.mark.xdist_group("few_sessions")
 MOST_PINNED = 6
 MEGABYTE = 1 << 20
 

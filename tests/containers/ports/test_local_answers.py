@@ -9,7 +9,7 @@ from doors import SUPERUSER, Door, outcome
 from local_reads import SERVER, reads_locally, stays_local
 from waiting import wait_until
 
-together = pytest.mark.together("local_reads")
+together = pytest.mark.xdist_group("local_reads")
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 
 

@@ -10,7 +10,7 @@ from local_reads import SERVER, reads_locally
 from waiting import run, wait_until
 from wire import string
 
-pytestmark = pytest.mark.together("local_reads")
+pytestmark = pytest.mark.xdist_group("local_reads")
 SCHEMA = """
 CREATE EXTENSION "uuid-ossp"; CREATE EXTENSION file_fdw; CREATE SERVER files FOREIGN DATA WRAPPER file_fdw;
 CREATE FOREIGN TABLE far (line text) SERVER files OPTIONS (filename '/etc/hostname'); GRANT SELECT ON far TO {role};
@@ -43,6 +43,7 @@ def server_of(session, expression):
     return answer
 
 
+@pytest.mark.claim("local reads")
 def test_postgresql_decides_what_is_a_read(door):
     door.admin(SCHEMA, door.database)
     session = door.connect()
@@ -101,7 +102,8 @@ def test_cancel_reaches_a_read_wherever_it_runs(door, after):
     wait_until("the standby has stopped", lambda: not runs(door.node))
 
 
-@pytest.mark.parametrize("commit", ["SET synchronous_commit = off; {}", "{}", "BEGIN; {}; PREPARE TRANSACTION 'p'"])
+@pytest.mark.parametrize("commit", ["SET synchronous_commit = off; {}", pytest.param("{}", marks=pytest.mark.claim("local reads")),
+                                    "BEGIN; {}; PREPARE TRANSACTION 'p'"])
 def test_read_sees_each_earlier_commit(door, commit):
     """Only its own node waits for an asynchronous one."""
     reader, writer = reads_locally(door.connect()), door.connect(direct="off" not in commit)

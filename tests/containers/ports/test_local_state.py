@@ -10,7 +10,7 @@ from symptoms import on_one_server
 from waiting import wait_until
 from wire import message
 
-pytestmark = pytest.mark.together("local_reads")
+pytestmark = pytest.mark.xdist_group("local_reads")
 AT_PRIMARY = "WHERE pg_backend_pid() > 0"
 RUN = bind("", "") + execute("")
 HABITS = {"named": [parse("s", "TABLE t") + SYNC, bind("", "s") + execute("") + SYNC, query("DEALLOCATE s")],

@@ -8,7 +8,7 @@ from local_reads import SERVER, begin_locally, reads_locally, stays_local
 from random_messages import SYNC, bind, execute, parse
 from waiting import wait_until
 
-pytestmark = pytest.mark.together("local_reads")
+pytestmark = pytest.mark.xdist_group("local_reads")
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 
 
@@ -34,6 +34,7 @@ def test_each_read_sees_the_commits_before_it(door):
     stays_local(door.node, read)
 
 
+@pytest.mark.claim("local reads")
 def test_transaction_moves_with_its_savepoints_settings_and_time(door):
     session = begin_locally(door.connect(), "BEGIN", "SET app.x = kept", "SET LOCAL app.x = outer_one", "SAVEPOINT a",
                             "SELECT set_config('app.x', 'inner', true), set_config('app.began', now()::text, true)", "SAVEPOINT gone",

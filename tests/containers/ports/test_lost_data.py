@@ -26,7 +26,7 @@ def crash(node):
         "SELECT backend_start > %s AND NOT pg_is_in_recovery() FROM pg_stat_activity WHERE backend_type = 'checkpointer'", [started]))
 
 
-@pytest.mark.together("few_sessions")
+@pytest.mark.xdist_group("few_sessions")
 def test_user_of_unlogged_data_moves_but_ends_with_a_crash(node, connect):
     node.sql(UNLOGGED)
     users = [connect() for _ in USES]
@@ -41,7 +41,7 @@ def test_user_of_unlogged_data_moves_but_ends_with_a_crash(node, connect):
     assert [client.sql("SELECT count(*) FROM notes") for client in others] == ["10"] * 10
 
 
-@pytest.mark.together("few_sessions")
+@pytest.mark.xdist_group("few_sessions")
 def test_client_ends_only_if_its_commit_is_lost(node, connect):
     lucky, at_once, later = connect(), connect(), connect()
     lucky.sql(ASYNC.format("flushed"))

@@ -7,7 +7,7 @@ from doors import outcome
 from few_sessions import traffic
 from wire import Refused, message, string
 
-pytestmark = pytest.mark.together("few_sessions")
+pytestmark = pytest.mark.xdist_group("few_sessions")
 COUNT = 100
 SYNC = message(b"S")
 

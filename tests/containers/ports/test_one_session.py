@@ -8,7 +8,7 @@ import pytest
 from doors import outcome
 from wire import message, string
 
-pytestmark = pytest.mark.together("few_sessions")
+pytestmark = pytest.mark.xdist_group("few_sessions")
 
 
 def test_two_clients_have_the_same_session(log_in):

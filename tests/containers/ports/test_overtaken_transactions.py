@@ -4,7 +4,7 @@ import pytest
 from doors import outcome
 from local_reads import begin_locally, reads_locally, stays_local
 
-pytestmark = pytest.mark.together("local_reads")
+pytestmark = pytest.mark.xdist_group("local_reads")
 MIGRATIONS = ["ALTER TABLE t ALTER n TYPE bigint USING n * 100", "ALTER TABLE t RENAME n TO m", "LOCK t; UPDATE t SET n = 100",
               "TRUNCATE t", "DROP TABLE t", "BEGIN; TRUNCATE t; PREPARE TRANSACTION 'a'"]
 HARMLESS = ["ALTER TABLE other ADD m int", "BEGIN; DROP TABLE t; ROLLBACK", "GRANT SELECT ON t TO PUBLIC", "VACUUM ANALYZE t",

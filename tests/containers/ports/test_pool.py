@@ -122,7 +122,7 @@ def test_clients_wait_while_postgresql_restarts(make_cluster):
         assert [error for client in busy for error in client.errors if "login" in error] == []
 
 
-@pytest.mark.together("one node")
+@pytest.mark.xdist_group("one node")
 def test_client_waits_when_its_session_is_ended_during_the_login(shared_node):
     """A server that stops does that, too, but a test seldom meets that moment. Here a lock on the database holds the login."""
     node = shared_node
@@ -139,7 +139,7 @@ def test_client_waits_when_its_session_is_ended_during_the_login(shared_node):
         assert answer.result()
 
 
-@pytest.mark.together("one node")
+@pytest.mark.xdist_group("one node")
 def test_migrations_cost_no_error(shared_node):
     node = shared_node
     wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432, **APP))
@@ -150,7 +150,7 @@ def test_migrations_cost_no_error(shared_node):
     assert errors + visitors == []
 
 
-@pytest.mark.together("one node")
+@pytest.mark.xdist_group("one node")
 def test_client_stays_after_a_slow_login(shared_node):
     node = shared_node
     wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432, **APP))

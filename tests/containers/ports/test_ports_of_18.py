@@ -12,7 +12,7 @@ from test_overtaken_transactions import test_next_statement_fails  # noqa: F401
 from waiting import wait_until
 from wire import Wire, message, string
 
-pytestmark = pytest.mark.together("ports_of_18")
+pytestmark = pytest.mark.xdist_group("ports_of_18")
 CANCELLED = "57014"
 
 

@@ -8,7 +8,7 @@ import pytest
 from local_reads import begin_locally, reads_locally
 from waiting import wait_until
 
-pytestmark = pytest.mark.together("local_reads")
+pytestmark = pytest.mark.xdist_group("local_reads")
 
 
 def local_reads(node, seen_by):

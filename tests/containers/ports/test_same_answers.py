@@ -13,7 +13,7 @@ from differences import DIFFERENCES, EVERY_PORT
 from doors import Door, start_plain
 from local_reads import OFF_AND_ON
 
-pytestmark = pytest.mark.together("same_answers")
+pytestmark = pytest.mark.xdist_group("same_answers")
 
 
 @pytest.fixture(scope="module", params=OFF_AND_ON)

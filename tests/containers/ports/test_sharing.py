@@ -9,7 +9,7 @@ from few_sessions import console
 from waiting import run, wait_until
 from wire import Wire
 
-pytestmark = pytest.mark.together("few_sessions")
+pytestmark = pytest.mark.xdist_group("few_sessions")
 EXTENSIONS = "".join(f'CREATE EXTENSION IF NOT EXISTS "{name}";' for name in (
     "vector", "pg_trgm", "pgcrypto", "uuid-ossp", "citext", "hstore", "isn", "xml2", "postgres_fdw")) + """
 CREATE OR REPLACE FUNCTION sow(float8) RETURNS void IMMUTABLE PARALLEL SAFE LANGUAGE internal AS 'setseed';

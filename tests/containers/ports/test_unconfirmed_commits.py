@@ -6,7 +6,7 @@ import select
 import pytest
 
 from applications import APP, APP_VARIABLES
-from test_commits import replication_into, send
+from failover.test_commits import replication_into, send
 from waiting import wait_until
 from wire import Refused, Wire
 

@@ -13,7 +13,7 @@ from local_reads import SERVER, reads_locally
 from symptoms import on_one_server
 from wire import message, string
 
-pytestmark = pytest.mark.together("local_reads")
+pytestmark = pytest.mark.xdist_group("local_reads")
 
 
 @contextlib.contextmanager

@@ -1,1 +1,1 @@
-fluxpg_test(verdict_test unit LINK fluxpg_wording SOURCES tally_test.cpp answer_test.cpp)
+fluxpg_test(verdict_test quick LINK fluxpg_wording SOURCES tally_test.cpp answer_test.cpp)

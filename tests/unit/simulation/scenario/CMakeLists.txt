@@ -1,6 +1,7 @@
-fluxpg_test(scenario_test unit LINK fluxpg_scenario SOURCES parse_test.cpp play_test.cpp hosts_test.cpp storm_test.cpp)
+fluxpg_test(scenario_test quick LINK fluxpg_scenario SOURCES parse_test.cpp play_test.cpp hosts_test.cpp storm_test.cpp)
 
-# Each scenario file is a test. It runs in the simulator with its own number of seeds.
+# Each scenario file is a test. It runs in the simulator with its own number of seeds. Every eighth is a quick test.
+set(count 0)
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/simulation/scenario/files/*.yaml)
 foreach(scenario ${scenarios})
   file(STRINGS ${scenario} simulated REGEX "^runs: .*sim")
@@ -9,15 +10,19 @@ foreach(scenario ${scenarios})
   endif()
   file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR}/simulation/scenario/files ${scenario})
   string(REPLACE ".yaml" "" name ${name})
-  add_test(NAME Scenario.${name} COMMAND fluxpg-sim run --scenario ${scenario})
-  set_tests_properties(Scenario.${name} PROPERTIES LABELS sim TIMEOUT 120)
+  set(place core)
+  if(count EQUAL 0)
+    set(place quick)
+  endif()
+  math(EXPR count "(${count} + 1) % 8")
+  fluxpg_script_test(Scenario.${name} ${place} 300 fluxpg-sim-of-sources run --scenario ${scenario})
 endforeach()
 
 # Wrong scenarios give an exit code and a sentence with the line.
 function(refused name code pattern)
   add_test(NAME ScenarioProgram.${name} COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:fluxpg-sim> "-DARGUMENTS=${ARGN}" -DCODE=${code}
     "-DPATTERN=${pattern}" -P ${CMAKE_CURRENT_SOURCE_DIR}/program.cmake)
-  set_tests_properties(ScenarioProgram.${name} PROPERTIES LABELS sim TIMEOUT 60)
+  set_tests_properties(ScenarioProgram.${name} PROPERTIES LABELS core TIMEOUT 60)
 endfunction()
 set(bad ${CMAKE_CURRENT_SOURCE_DIR}/bad)
 refused(UnmetExpectationFails 1

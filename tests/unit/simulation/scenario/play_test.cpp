@@ -149,6 +149,29 @@ TEST(ScenarioRunner, IsAnsweredWhenExpectationsAfterFaultsAreMet) {
   EXPECT_FALSE(never.play.answered());
 }
 
+TEST(ScenarioRunner, IsDecidedWhenNothingIsLeftToPlayOrToExpect) {
+  const std::string fault = "faults:\n  - {name: cut, at: 5s, fault: host-cut-off, on: node-0, for: 10s}\n";
+  const std::string met = "expect:\n  - {after: cut, within: 5s, that: {voters: 3}}\n";
+  const std::vector<std::pair<std::string, int>> last_open_second = {
+      {fault + met + "never:\n  - that: {voters: 0}\n", 15},
+      {fault + "  - {at: 20s, fault: host-vanishes, on: node-1}\n" + met, 20},
+      {fault + met + "  - {from: 30s, within: 5s, that: {voters: 3}}\n", 29},
+      {fault + met + "never:\n  - {until: 40s, that: {voters: 0}}\n", 40}};
+  for (const auto& [text, second] : last_open_second) {
+    Stage stage(text);
+    stage.go_to(seconds(second));
+    EXPECT_FALSE(stage.play.decided()) << text;
+    stage.go_to(seconds(second + 1));
+    EXPECT_TRUE(stage.play.decided()) << text;
+  }
+  for (const std::string& text :
+       {fault + "never:\n  - that: {voters: 0}\n", fault + met + "never:\n  - {from: 20s, that: {voters: 0}}\n"}) {
+    Stage stage(text);
+    stage.go_to(seconds(59));
+    EXPECT_FALSE(stage.play.decided()) << text;
+  }
+}
+
 TEST(ScenarioRunner, FaultIsRepeated) {
   Stage stage("faults:\n  - {at: 1s, fault: host-vanishes, on: node-0, every: 10s, times: 3}\nnever:\n  - that: {voters: 0}\n");
   stage.go_to(seconds(20));

@@ -1,4 +1,4 @@
-fluxpg_test(supervisor_test unit LINK fluxpg_agent SOURCES agent/agent_test.cpp agent/bad_input_test.cpp
+fluxpg_test(supervisor_test quick LINK fluxpg_agent SOURCES agent/agent_test.cpp agent/bad_input_test.cpp
   etcd/ballot/ballot_collector_test.cpp etcd/ballot/ballot_responder_test.cpp etcd/bootstrap/bootstrap_listing_test.cpp
   etcd/bootstrap/bootstrap_over_data_test.cpp etcd/bootstrap/bootstrap_start_test.cpp etcd/bootstrap/bootstrap_test.cpp
   etcd/membership/change_executor_calls_test.cpp etcd/membership/change_executor_leave_test.cpp etcd/membership/change_executor_test.cpp postgres/database/commits_test.cpp

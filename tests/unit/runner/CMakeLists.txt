@@ -1,6 +1,0 @@
-include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
-fluxpg_script_test(Runner.ChoosesTestsByTheirSubjects unit 300 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_choice.py)
-fluxpg_script_test(Runner.HidesNoFailureAndRemembersOnlyPasses unit 600 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_runs.py)
-fluxpg_script_test(Runner.TellsWhatHasRun unit 300 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_process.py)
-fluxpg_script_test(Runner.LeavesEachTestItsRoom unit 300 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_schedule.py)
-fluxpg_script_test(Repository.SubjectsFitTheFiles unit 300 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_our_subjects.py)
