@@ -20,8 +20,7 @@ VOLUMES = {"postgres": PGDATA, "etcd": "/var/lib/etcd"}
 VARIABLES = {"APP_NAME": "shop", "POSTGRES_SUPERUSER_PASSWORD": "superuser-of-the-test",
              "POSTGRES_REPLICATION_PASSWORD": "replicator-of-the-test"}
 # Docker refuses a subnet that one of its networks has. It does not know those of the test hosts, so these have a range of their own.
-PREPARED_SUBNETS = [f"198.19.{third}" for third in range(16)]
-OTHER_SUBNETS = [f"198.19.{third}" for third in range(16, 176)]
+SUBNETS = [f"198.19.{third}" for third in range(176)]
 FROZEN_SUBNETS = [f"198.19.{third}" for third in range(176, 224)]
 SUBNETS_OF_TEST_HOSTS = [f"198.19.{third}" for third in range(224, 256)]
 # Settings of fluxpgd with which an eviction takes 20 s instead of 80 s.
@@ -188,7 +187,7 @@ class Cluster:
 
     def open(self, subnets=None):
         """Makes the network in the first free subnet, and starts the mock. The network has no way out of this machine."""
-        for subnet in subnets or random.sample(OTHER_SUBNETS, 32):
+        for subnet in subnets or random.sample(SUBNETS, 32):
             self.subnet = subnet
             made = run("docker", "network", "create", "--internal", f"--label={LABEL}={self.name}", f"--subnet={self.subnet}.0/24",
                        self.name, check=False)

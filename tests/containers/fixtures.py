@@ -12,7 +12,6 @@ import pytest
 
 from applications import APP_VARIABLES, build_image, make_table
 from cluster import QUICK_REPAIRS, ROOT, Cluster
-from prepared import Prepared
 from waiting import locked, run
 
 BUSY_PERCENT = 80
@@ -77,13 +76,6 @@ def logs(request):
     return folder
 
 
-@pytest.fixture(scope="session")
-def prepared_volumes(tmp_path_factory, worker_id):
-    """One folder for all workers of xdist, each of which has its own below that of the run."""
-    own = tmp_path_factory.getbasetemp()
-    return (own if worker_id == "master" else own.parent) / "prepared"
-
-
 @contextlib.contextmanager
 def _turn_to_start():
     """One cluster starts at a time, and when the machine has room. An etcd without processor time for a second loses its leader."""
@@ -94,17 +86,15 @@ def _turn_to_start():
         yield
 
 
-def _set_up(cluster, nodes, start, volumes, subnets=None):
-    """`volumes` is the folder of prepared volumes, or None for a new cluster."""
-    prepared = Prepared(volumes, cluster, nodes) if volumes else None
+def _set_up(cluster, nodes, start=True, subnets=None):
     with _turn_to_start():
-        cluster.open(prepared.subnets() if prepared else subnets)
+        cluster.open(subnets)
         for own_image in [cluster.image] * nodes if isinstance(nodes, int) else nodes:
             cluster.add(own_image)
         if cluster.nodes:
             cluster.list(cluster.nodes)
-    if cluster.nodes and start:
-        (prepared or cluster).start()
+            if start:
+                cluster.start()
 
 
 def _close_all(clusters):
@@ -118,17 +108,13 @@ def _keep_logs_of_failure(request, cluster, logs):
 
 
 @pytest.fixture
-def make_cluster(request, image, logs, prepared_volumes, kept_cluster):
-    """Makes clusters that end with the test. `nodes` is a number, or a list with the image of each node.
-
-    With `prepared`, the cluster has run before. That saves time only if a dozen tests have the same `env`.
-    """
-    def make(nodes=3, start=True, image=image, prepared=False, subnets=None, **options):
-        assert start or not prepared
+def make_cluster(request, image, logs, kept_cluster):
+    """Makes clusters that end with the test. `nodes` is a number, or a list with the image of each node."""
+    def make(nodes=3, start=True, image=image, subnets=None, **options):
         cluster = Cluster(image, **options)
         at_end.callback(cluster.close)
         at_end.callback(_keep_logs_of_failure, request, cluster, logs)
-        _set_up(cluster, nodes, start, prepared_volumes if prepared else None, subnets)
+        _set_up(cluster, nodes, start, subnets)
         return cluster
 
     if not request.node.get_closest_marker("xdist_group"):
@@ -140,7 +126,7 @@ def make_cluster(request, image, logs, prepared_volumes, kept_cluster):
 @pytest.fixture
 def cluster(make_cluster):
     """Three healthy nodes with default settings."""
-    made = make_cluster(prepared=True)
+    made = make_cluster()
     made.wait_healthy()
     return made
 
@@ -148,7 +134,7 @@ def cluster(make_cluster):
 @pytest.fixture
 def quickly_repaired(make_cluster):
     """The same, but with short waits before first aid and repairs."""
-    made = make_cluster(prepared=True, settings=QUICK_REPAIRS)
+    made = make_cluster(settings=QUICK_REPAIRS)
     made.wait_healthy()
     return made
 
@@ -172,7 +158,7 @@ def share_cluster(request, image, logs, kept_cluster):
         if key not in kept_cluster:
             _close_all(kept_cluster)
             cluster = kept_cluster[key] = Cluster(image, **options)
-            _set_up(cluster, nodes, start=True, volumes=None)
+            _set_up(cluster, nodes)
             cluster.wait_healthy()
             if set_up:
                 set_up(cluster)

@@ -46,6 +46,7 @@ def checkout(both_majors, tmp_path):
     run("docker", "rmi", "--no-prune", name, check=False)
 
 
+@pytest.mark.weekly
 @pytest.mark.alone
 def test_build_stops_and_up_goes_on_with_warnings(checkout):
     stopped = run("env", checkout.path, "docker/build", cwd=checkout.folder, check=False, timeout=3600)

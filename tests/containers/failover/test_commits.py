@@ -49,7 +49,7 @@ def test_restarted_standby_keeps_commits_that_it_had_not_replayed(cluster):
 
 @pytest.mark.claim("a primary without standbys")
 def test_new_primary_waits_for_standbys_then_says_that_it_is_alone(make_cluster):
-    cluster = make_cluster(prepared=True, settings=QUICK, env={"STANDBY_WAIT": "30s"})
+    cluster = make_cluster(settings=QUICK, env={"STANDBY_WAIT": "30s"})
     old, standbys = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     send(old, "STOP", "$(supervisorctl pid patroni)")  # it must not see its standbys go
@@ -84,7 +84,7 @@ def test_restarted_primary_waits_for_standbys(cluster):
 
 
 def test_commits_wait_until_the_last_standby_is_given_up(make_cluster):
-    cluster = make_cluster(prepared=True, settings=QUICK)
+    cluster = make_cluster(settings=QUICK)
     primary, (dead, last) = cluster.wait_healthy(), cluster.standbys()
     primary.sql("CREATE TABLE t (n bigint)")
     dead.kill()

@@ -13,7 +13,7 @@ from witnesses import names, pid, rule_out_expiry, wait_for_all_rows, wait_for_w
 @pytest.fixture
 def cluster(make_cluster):
     """Three healthy nodes and the gateway."""
-    made = make_cluster(prepared=True, args=["--network-alias=nodes"])
+    made = make_cluster(args=["--network-alias=nodes"])
     made.run_beside(3, "haproxy", "-db", "-f", "/etc/haproxy/haproxy.cfg", "-f", "/etc/haproxy/gateway.cfg",
                     args=["--env=POSTGRES_PORT=5432", "--env=PATRONI_API_PORT=8008"])
     made.wait_healthy()

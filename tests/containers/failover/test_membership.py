@@ -23,7 +23,7 @@ def test_waiting_node_replaces_dead_voter_of_five(make_cluster):
     def five_voters():
         found = voters(witness)
         return len(found) == len(members(witness)) == 5 and found <= names(cluster.running()) and found
-    cluster = make_cluster(prepared=True, settings=QUICK)
+    cluster = make_cluster(settings=QUICK)
     dead, witness = cluster.wait_healthy(), cluster.standbys()[0]
     writer = cluster.writer()
     cluster.start(*(cluster.add() for _ in range(4)))

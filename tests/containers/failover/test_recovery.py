@@ -114,7 +114,7 @@ def test_newest_copy_leads_after_all_lose_etcd(cluster):
 
 
 def test_node_of_a_lost_etcd_cluster_joins_its_successor(make_cluster):
-    cluster = make_cluster(prepared=True, settings=QUICK)
+    cluster = make_cluster(settings=QUICK)
     cluster.wait_healthy()
     writer = cluster.writer()
     absent = cluster.standbys()[0]

@@ -84,7 +84,7 @@ def test_backups_win_over_an_older_copy(make_cluster):
 
 
 def test_former_primary_keeps_its_commits_after_a_forced_failover(make_cluster):
-    cluster = make_cluster(prepared=True, settings=SETTINGS, env={"STANDBY_WAIT": "10s", "RECOVERY": "manual"})
+    cluster = make_cluster(settings=SETTINGS, env={"STANDBY_WAIT": "10s", "RECOVERY": "manual"})
     old, standbys = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     for node in standbys:
@@ -101,7 +101,7 @@ def test_former_primary_keeps_its_commits_after_a_forced_failover(make_cluster):
 
 
 def test_standby_keeps_its_commits_after_a_forced_failover(make_cluster):
-    cluster = make_cluster(prepared=True, settings=SETTINGS, env={"RECOVERY": "manual"})
+    cluster = make_cluster(settings=SETTINGS, env={"RECOVERY": "manual"})
     old, (behind, ahead) = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     wait_until("the table arrives", lambda: behind.sql("SELECT count(*) FROM t") == 0)
@@ -134,7 +134,7 @@ def test_only_voter_that_was_cut_off_joins_its_successor(make_cluster):
 
 
 def test_half_a_rewind_counts_as_no_copy(make_cluster):
-    cluster = make_cluster(prepared=True, settings=SETTINGS)
+    cluster = make_cluster(settings=SETTINGS)
     primary, (half, whole) = cluster.wait_healthy(), cluster.standbys()
     writer = cluster.writer()
     writer.wait_for_more()
@@ -151,7 +151,7 @@ def test_half_a_rewind_counts_as_no_copy(make_cluster):
 
 
 def test_former_primary_dates_its_copy_by_its_last_commit(make_cluster):
-    cluster = make_cluster(prepared=True, settings=SETTINGS)
+    cluster = make_cluster(settings=SETTINGS)
     old, others = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     old.kill()
@@ -167,7 +167,7 @@ def test_former_primary_dates_its_copy_by_its_last_commit(make_cluster):
 
 
 def test_nodes_that_were_down_say_that_a_replaced_one_may_have_gone_on(make_cluster):
-    cluster = make_cluster(prepared=True, settings=SETTINGS)
+    cluster = make_cluster(settings=SETTINGS)
     primary, (standby, _) = cluster.wait_healthy(), cluster.standbys()
     cluster.kill()
     time.sleep(25)  # twice the absence window

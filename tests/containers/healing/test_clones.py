@@ -56,7 +56,7 @@ def lose_database(cluster, node):
 
 
 def test_replacement_gets_its_vote_while_it_clones(make_cluster):
-    cluster = make_cluster(prepared=True, settings=QUICK)
+    cluster = make_cluster(settings=QUICK)
     primary, (standby, dead) = cluster.wait_healthy(), cluster.standbys()
     add_ballast(primary, 150)
     dead.kill()

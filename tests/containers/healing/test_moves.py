@@ -67,7 +67,7 @@ def test_new_node_at_a_former_address_takes_another_name(cluster):
 
 def test_node_with_data_gets_its_name_back_from_an_empty_one(make_cluster):
     # The empty node restarts to change its name, and must not count as dead meanwhile: a dead node may have finished its clone.
-    cluster = make_cluster(prepared=True, settings={"gossip": {"suspicion_min": "20s", "suspicion_max": "20s"}})
+    cluster = make_cluster(settings={"gossip": {"suspicion_min": "20s", "suspicion_max": "20s"}})
     primary, (moved, _), new = cluster.wait_healthy(), cluster.standbys(), cluster.add()
     moved.stop()
     primary.exec("install", "-m0", "/dev/null", f"{PGDATA}/unreadable")  # no clone gets to its end

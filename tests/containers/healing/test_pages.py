@@ -32,7 +32,7 @@ def damage(node, relation, block=3, fork=""):
 
 
 def test_damaged_primary_hands_over_to_the_sound_standby(make_cluster):
-    cluster = make_cluster(prepared=True)
+    cluster = make_cluster()
     old = fill(cluster)
     (unsound, sound), writer = sorted(cluster.standbys(), key=str), cluster.writer()
     damage(unsound, "t", block=200)  # Nothing has read that yet. An index would be rebuilt, and the copy kept.
@@ -80,7 +80,7 @@ def test_without_a_sound_copy_nothing_is_deleted(make_cluster):
 
 
 def test_only_sound_copy_stays_although_its_wal_is_lost(make_cluster):
-    cluster = make_cluster(prepared=True, settings=QUICK_REPAIRS)
+    cluster = make_cluster(settings=QUICK_REPAIRS)
     primary, (a, b) = fill(cluster), cluster.standbys()
     a.stop()
     lose_wal_of(a, primary)

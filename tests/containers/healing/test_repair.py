@@ -73,7 +73,7 @@ MARKS = {"etcd_db-filenode_map": pytest.mark.claim("repair")}
 
 @pytest.mark.parametrize("pair", [pytest.param(pair, marks=MARKS.get(pair, ())) for pair in PAIRS])
 def test_standbys_replace_damaged_files(make_cluster, pair):
-    cluster = make_cluster(prepared=True, settings=None if pair == WITH_REAL_WAITS else QUICK_REPAIRS)
+    cluster = make_cluster(settings=None if pair == WITH_REAL_WAITS else QUICK_REPAIRS)
     primary, (a, b), writer = cluster.wait_healthy(), cluster.standbys(), cluster.writer()
     keys = {node: (node.folder / "etcd/fluxpg/identity.key").read_text() for node in (a, b)}
     b.kill()

@@ -165,7 +165,7 @@ def damage_at_random(data, chance):
 
 @pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-2")])
 def test_standby_streams_again_after_any_damage(make_cluster, seeds):
-    cluster = make_cluster(prepared=True)
+    cluster = make_cluster()
     primary, writer = cluster.wait_healthy(), cluster.writer()
     first, last = map(int, seeds.split("-"))
     for seed in range(first, last + 1):

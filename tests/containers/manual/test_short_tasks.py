@@ -52,7 +52,7 @@ def test_manual_gets_started(site):  # noqa: F811
 @pytest.mark.claim("a gossip query, and the signed votes of an eviction")
 def test_manual_asks_the_gossip_layer(make_cluster):
     page, reader = "tasks/ask-gossip", Reader()
-    cluster = make_cluster(prepared=True, settings=QUICK)
+    cluster = make_cluster(settings=QUICK)
     node, dead = cluster.wait_healthy(), cluster.standbys()[0]
     wait_until("all links are measured", lambda: node.ctl("matrix").stdout.count(" ms") == 6)
     reader.in_node(node, *blocks(page, "Which nodes hear each other"))
