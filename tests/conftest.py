@@ -1,1 +1,1 @@
-pytest_plugins = ["places", "fixtures"]
+pytest_plugins = ["places", "cluster_fixtures"]
