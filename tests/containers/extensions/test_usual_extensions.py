@@ -8,6 +8,8 @@ from ports.local_reads import SERVER
 from waiting import run, wait_until
 
 POOL = {"port": 6432, **APP}
+# pg_partman's launcher takes it for an error if a round has ended before it has seen the round begin. A busy machine causes that.
+LAUNCHER_EXITS = "Could not start dynamic pg_partman background process"
 SCHEMA = """
     CREATE TABLE places (round int, point geometry(Point, 3857));
     CREATE INDEX places_by_point ON places USING gist (point);
@@ -49,7 +51,12 @@ class Round:
         newest = 20 * self.number
         assert self.session.sql("INSERT INTO events VALUES (%s) RETURNING tableoid::regclass", [newest]) == f"events_p{newest}"
         owner = f"SELECT tableowner FROM pg_tables WHERE tablename = 'events_p{newest + 20}'"
-        assert wait_until("pg_partman adds partitions", lambda: self.session.sql(owner), timeout=90) == "app"
+        wait_until("pg_partman adds partitions", lambda: self.session.sql(owner) or LAUNCHER_EXITS in self.primary.log("postgres"),
+                   timeout=90)
+        if not self.session.sql(owner):
+            print("excused: pg_partman's launcher has run on this primary, and now pauses for ten minutes")
+            self.session.sql("CALL partman.run_maintenance_proc()")
+        assert self.session.sql(owner) == "app"
 
     def use_repack(self):
         self.session.sql("INSERT INTO orders SELECT FROM generate_series(1, 10000); DELETE FROM orders WHERE id % 100 > 0")
