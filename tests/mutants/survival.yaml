@@ -352,6 +352,13 @@
       text: cut_off_.holds_for(`is_cut_off_from_list(now, observed)`
       becomes: false
 
+- name: unlisted-node-ignores-etcd
+  what: stops when it is unlisted and gossip fails, although the etcd of a listed voter answers
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: std::ranges::none_of(known_voters(observed), is_listed_and_answers)
+      becomes: true
+
 - name: yields-to-another-database
   what: gives its cluster up for one with another database
   test: supervisor_test RejoinTest.YieldsOnlyToAPrimaryOfItsOwnDatabase

@@ -28,13 +28,18 @@ void note(const Observation& observed, Absence absence, Effects& out) {
   out.become(std::move(next));
 }
 
-// True if Flux lists only nodes that this one does not hear.
+// True if Flux lists only nodes that this one does not hear, through gossip or as its own voters.
 bool is_cut_off_from_list(const Now& now, const Observation& observed) {
   const auto is_listed = [&](const gossip::NodeInfo* node) {
     return observed.listing.presence(now, node->address) != discovery::Presence::kUnlisted;
   };
+  const auto is_listed_and_answers = [&](const KnownVoter& voter) {
+    return observed.reachable_only_through_etcd(now, voter.node) &&
+           observed.presence(now, voter.node) != discovery::Presence::kUnlisted;
+  };
   return !is_listed(&observed.gossip.self()) &&
          std::ranges::none_of(nodes_at_hand(observed), is_listed) &&
+         std::ranges::none_of(known_voters(observed), is_listed_and_answers) &&
          !silent_rows(now, observed).empty();
 }
 
