@@ -1,5 +1,5 @@
 # Replication fails between all nodes, while gossip and etcd work. The primary stays the primary.
-# replication-cut-heals-late has longer cuts.
+# life/replication-cut-heals-late has longer cuts.
 runs: [sim, real]
 lasts: 45s
 let: {boss: primary}
