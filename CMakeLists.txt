@@ -71,6 +71,7 @@ else()
   find_package(msgpack CONFIG REQUIRED)
   add_library(fluxpg_msgpack ALIAS msgpackc-cxx)
 endif()
+add_compile_definitions(MSGPACK_NO_BOOST)  # its headers take seconds to compile
 if(NOT TARGET yaml-cpp::yaml-cpp)
   add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
 endif()

@@ -1,6 +1,7 @@
 fluxpg_test(scenario_test quick LINK fluxpg_scenario SOURCES parse_test.cpp play_test.cpp hosts_test.cpp storm_test.cpp)
 
-# Each scenario file is a test. It runs in the simulator with its own number of seeds. Every eighth is a quick test.
+# Each scenario file is a test. It runs in the simulator with its own number of seeds. Every fourth is also a quick test,
+# with one seed. One of those runs at a time, so that the short unit tests fill the gaps.
 set(count 0)
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/simulation/scenario/files/*.yaml)
 foreach(scenario ${scenarios})
@@ -10,12 +11,12 @@ foreach(scenario ${scenarios})
   endif()
   file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR}/simulation/scenario/files ${scenario})
   string(REPLACE ".yaml" "" name ${name})
-  set(place core)
+  fluxpg_script_test(Scenario.${name} core 300 fluxpg-sim-of-sources run --scenario ${scenario})
   if(count EQUAL 0)
-    set(place quick)
+    fluxpg_script_test(FirstSeed.${name} quick 300 fluxpg-sim-of-sources run --scenario ${scenario} --seeds 1)
+    set_tests_properties(FirstSeed.${name} PROPERTIES RESOURCE_LOCK simulator)
   endif()
-  math(EXPR count "(${count} + 1) % 8")
-  fluxpg_script_test(Scenario.${name} ${place} 300 fluxpg-sim-of-sources run --scenario ${scenario})
+  math(EXPR count "(${count} + 1) % 4")
 endforeach()
 
 # Wrong scenarios give an exit code and a sentence with the line.
