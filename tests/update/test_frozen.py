@@ -8,13 +8,14 @@ from cluster import PGDATA
 from frozen import facts, releases_with, thaw, unpack
 from releases import FIRST_RELEASE
 from sources import APP, AS_APP, PASSWORD, Source, contents
-from stores import POSTGRES, archive, folder_store, numbers, restored, wait_for_status
+from stores import POSTGRES, archive, backups, folder_store, numbers, restored, wait_for_status
 from test_update import CHECKSUM, SAVED_SETTINGS, fail_over, identities, wait_for_names
 from upgrade.upgrading import RAISED, major_of
 from waiting import wait_until
 
 WITH_BACKUPS = [release for release in releases_with("cluster") if release != FIRST_RELEASE]
 IN_BERLIN = {**APP_VARIABLES, "POSTGRES_SETTINGS": "timezone=Europe/Berlin"}
+NO_BACKUP_IS_DUE = {"BACKUP_EVERY": "36500d", "BACKUP_FULL_EVERY": "36500d"}  # however old the frozen one is by now
 SOURCE = 9  # its host
 PLAIN_POSTGRES = f"""
 PATH=/usr/lib/postgresql/17/bin:$PATH; export PGDATA={PGDATA}; echo "$0" > /tmp/password
@@ -26,8 +27,8 @@ exec postgres -F -h '*' -k /tmp -c wal_level=logical"""
 @pytest.mark.parametrize("release", WITH_BACKUPS)
 def test_cluster_and_its_backups_go_on(make_cluster, release):
     noted = facts(release, "cluster")
-    cluster = thaw(make_cluster, release, "cluster", settings=SAVED_SETTINGS)
-    folder_store(cluster)
+    cluster = thaw(make_cluster, release, "cluster", settings=SAVED_SETTINGS, env=NO_BACKUP_IS_DUE)
+    frozen_backups = sorted(file.parent.name for file in folder_store(cluster).glob("backup/main/2*/backup.manifest"))
     cluster.start()
     primary = cluster.wait_healthy()
     assert identities(primary) == noted["identities"]
@@ -35,6 +36,7 @@ def test_cluster_and_its_backups_go_on(make_cluster, release):
     assert [node.sql(CHECKSUM) for node in cluster.nodes] == [noted["checksum"]] * 3
     primary.sql("INSERT INTO t VALUES (3)")
     archive(primary)
+    assert backups(primary) == frozen_backups, "the restore must start from a backup of the release"
     node = restored(cluster)
     assert (node.sql(CHECKSUM), numbers(node)) == (noted["checksum"], [1, 2, 3])
 
