@@ -10,7 +10,7 @@ ARG TESTED_SOURCES=
 
 FROM ${BASE} AS tools
 COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
-# Most files of these packages are Boost's headers, which msgpack can do without.
+# Most files of these packages are the headers of Boost, which CMakeLists.txt tells msgpack not to use.
 RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help/*' '/usr/share/locale/*' '*/lto1' '*lto-dump*' '*san.*' \
       > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev \
       libevent-dev make patch xz-utils

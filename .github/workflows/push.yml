@@ -20,3 +20,10 @@ jobs:
           persist-credentials: false
       - run: tests/in-container --privileged docker/up
       - run: tests/in-container --privileged .ci/run
+      - if: ${{ !cancelled() }}  # a green run has the logs of each test that needed a rerun
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs
+          path: |
+            build/container/reports
+            build/container/logs

@@ -24,8 +24,15 @@ jobs:
       - if: ${{ !cancelled() }}  # a red result must replace a green one
         uses: actions/upload-artifact@v6
         with:
-          name: ${{ matrix.shard }}
+          name: result-${{ matrix.shard }}
           path: tests/results/${{ matrix.shard }}.json
+      - if: ${{ !cancelled() }}  # a green run has the logs of each test that needed a rerun
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-${{ matrix.shard }}
+          path: |
+            build/container/reports
+            build/container/logs
 
   results:
     needs: shard
@@ -39,6 +46,7 @@ jobs:
           ref: ${{ github.ref }}
       - uses: actions/download-artifact@v7
         with:
+          pattern: result-*
           path: tests/results
           merge-multiple: true
       - run: |

@@ -23,6 +23,14 @@ jobs:
           fetch-depth: 0  # the tests build earlier releases
           persist-credentials: false
       - run: tests/in-container --privileged .ci/run weekly/${{ matrix.quarter }}
+      - if: ${{ failure() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-${{ matrix.quarter }}
+          path: |
+            build/container/reports
+            build/container/logs
+            build/container/fuzz/*-crash-*
 
   readme:
     runs-on: ubuntu-24.04

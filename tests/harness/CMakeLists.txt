@@ -73,6 +73,9 @@ set_tests_properties(Harness.holder-cut-off-with-primary Harness.all-rows-expire
 
 set(logs ${PROJECT_BINARY_DIR}/logs)
 foreach(test ${claims})
+  if(NOT TEST Harness.${test})
+    message(FATAL_ERROR "The claim ${test} is neither a group nor a scenario that runs on containers.")
+  endif()
   harness_test(On18.${test} majors ${CMAKE_CURRENT_SOURCE_DIR}/on-18 $<TARGET_FILE:fluxpg-harness> --report ${logs}/Harness.On18.${test}
     --until-decided --patience 180 ${files_of_${test}})
 endforeach()

@@ -16,4 +16,4 @@ fluxpg_script_test(Repository.CodeIsFormatted lint 120 ${CMAKE_CURRENT_SOURCE_DI
 fluxpg_script_test(Repository.ClangTidyFindsNothing lint 1800 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py)
 fluxpg_script_test(Repository.LintersFindNothing lint 1800 ${CMAKE_CURRENT_SOURCE_DIR}/lint.py)
 fluxpg_script_test(Repository.EveryLinterCanFail weekly 300 ${CMAKE_CURRENT_SOURCE_DIR}/lint_selftest.py)
-add_dependencies(tests-lint fluxpgd fluxpgctl)  # for the symbols of their libraries
+add_dependencies(tests-lint fluxpgd fluxpgctl fluxpg_router_core)  # for the symbols of their libraries

@@ -33,12 +33,42 @@ def test_place_without_servers_gets_no_rerun(project):
     assert project.run("tests/run", "one").returncode == 1
 
 
+def test_weekly_run_gets_no_rerun(project):
+    project.set_version("1.0.0", "fluxpg_script_test(Fuzzer weekly 60 sh script)")
+    project.write("script", FAILS_ONCE)
+    project.write("tests/places.txt", "one shard -\ntwo shard -\nweekly weekly servers\n")
+    done = project.run("tests/run", "weekly")
+    assert done.returncode == 1 and "FAILED: Fuzzer" in done.stdout, done.stdout
+
+
+def test_crashed_worker_gets_no_rerun(project):
+    """xdist gives up after some crashes, and no report names the tests that were still waiting."""
+    project.write("tests/places.txt", "quick fixed - first\none shard -\ntwo shard servers,image second\n")
+    for step in ("engine", "base-image", "build"):
+        project.write(f"docker/{step}", "#!/bin/sh\n")
+    project.write("bin/nproc", "#!/bin/sh\necho 1\n")  # fewer workers give up sooner
+    project.write("tests/second/test_second.py", """import os, pytest
+pytestmark = pytest.mark.xdist_group("shared")
+def test_crash():
+    if "PYTEST_XDIST_WORKER" in os.environ: os._exit(1)
+def test_behind_it(): assert False""")
+    done = project.run("tests/run", "two")
+    assert done.returncode == 1 and "FAILED: tests/second/test_second.py::test_crash" in done.stdout, done.stdout
+
+
+def test_variables_leave_out_no_test(project):
+    project.write("tests/second/test_second.py", "def test_good(): pass\ndef test_bad(): assert False")
+    assert project.run("tests/run", "two", PYTEST_ADDOPTS="-k good").stdout.endswith("2 passed, 1 failed, 0 skipped\n")
+
+
 def test_only_a_whole_shard_of_a_commit_has_a_result(project):
     assert project.run("tests/run", "one/1").returncode == 0
     assert project.run("tests/run", "one", "-k", "Script").returncode == 0
-    assert project.run("tests/run", "one", FLUXPG_IMAGE="another").returncode == 0
+    done = project.run("tests/run", "one", FLUXPG_IMAGE="another")
+    assert done.returncode == 0 and "no result, because FLUXPG_IMAGE is set" in done.stdout
     project.write("script", "git checkout script")  # the tree is clean at the end
-    assert project.run("tests/run", "one").returncode == 0
+    done = project.run("tests/run", "one")
+    assert done.returncode == 0 and "no result, because" in done.stdout
     project.write("script", "touch edited")
     project.commit()
     assert project.run("tests/run", "one").returncode == 0
@@ -61,6 +91,11 @@ def test_shared(n): pass""")
     whole, *quarters = ([line for line in text.splitlines() if "::" in line] for text in listed)
     assert len(whole) == 13 and sorted(sum(quarters, [])) == sorted(whole)
     assert sum("test_shared" in "".join(quarter) for quarter in quarters) == 1
+
+
+def test_quarter_may_have_no_test_of_ctest(project):
+    assert project.run("tests/run", "two/1").stdout.endswith("2 passed, 0 failed, 0 skipped\n")
+    assert "no test has run" in project.run("tests/run", "two/2").stdout
 
 
 def test_test_without_a_place_fails_the_collection(project):
