@@ -21,6 +21,9 @@ function(fluxpg_test name place)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 120)  # against a test that hangs; a busy machine is no reason
   endif()
+  if(FLUXPG_SANITIZE)  # code that allocates much is more than ten times as slow there
+    math(EXPR arg_TIMEOUT "10 * ${arg_TIMEOUT}")
+  endif()
   if(arg_FIXED_PORTS)
     set(lock RESOURCE_LOCK ports)
   endif()
