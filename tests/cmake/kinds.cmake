@@ -7,6 +7,12 @@ foreach(place ${FLUXPG_PLACES})
   add_custom_target(tests-${place})
 endforeach()
 
+# The factor of all deadlines. Under a sanitizer, code that allocates much is more than ten times as slow.
+set(FLUXPG_PATIENCE 1)
+if(FLUXPG_SANITIZE)
+  set(FLUXPG_PATIENCE 10)
+endif()
+
 # A program of GoogleTest:
 #   fluxpg_test(NAME PLACE [SIMULATES] [FIXED_PORTS] [TIMEOUT SECONDS] LINK LIBRARY... SOURCES FILE...)
 function(fluxpg_test name place)
@@ -21,9 +27,7 @@ function(fluxpg_test name place)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 120)  # against a test that hangs; a busy machine is no reason
   endif()
-  if(FLUXPG_SANITIZE)  # code that allocates much is more than ten times as slow there
-    math(EXPR arg_TIMEOUT "10 * ${arg_TIMEOUT}")
-  endif()
+  math(EXPR arg_TIMEOUT "${FLUXPG_PATIENCE} * ${arg_TIMEOUT}")
   if(arg_FIXED_PORTS)
     set(lock RESOURCE_LOCK ports)
   endif()
@@ -36,6 +40,7 @@ endfunction()
 #   fluxpg_script_test(NAME PLACE TIMEOUT COMMAND ARGUMENT...)
 function(fluxpg_script_test name place timeout)
   add_test(NAME ${name} COMMAND ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  math(EXPR timeout "${FLUXPG_PATIENCE} * ${timeout}")
   # With this cost, long tests start first, so that no core idles at the end.
   set_tests_properties(${name} PROPERTIES LABELS ${place} TIMEOUT ${timeout} COST ${timeout} SKIP_RETURN_CODE 77
                        ENVIRONMENT "FLUXPG_BUILD=${PROJECT_BINARY_DIR}")
