@@ -140,7 +140,7 @@ def check_subscription_reports(rig):
     rig.start_cluster()
     rig.start_primary("wal_level = logical", name="source")
     rig.sql("CREATE PUBLICATION everything FOR ALL TABLES", "source")
-    for name in (contract.IMPORT_SUBSCRIPTION, "of_a_user"):
+    for name in ("of_a_user", contract.IMPORT_SUBSCRIPTION):  # that of an import makes the database read-only
         rig.sql(f"CREATE SUBSCRIPTION {name} CONNECTION 'port={PORTS['source']} dbname=postgres' "
                 "PUBLICATION everything WITH (copy_data = false)")
     rig.sql("INSERT INTO t VALUES (2)", "source")
