@@ -12,10 +12,13 @@ PARTS = 4
 def place_of(item):
     if item.get_closest_marker("weekly"):
         return "weekly"
-    if "both_majors" in item.fixturenames:  # only one shard spends the time to compile PostgreSQL 18
+    place = "claims" if item.get_closest_marker("claim") else place_of_folder(item)
+    if "both_majors" in item.fixturenames and place != "upgrade":  # no further shard spends the time to compile PostgreSQL 18
         return "majors"
-    if item.get_closest_marker("claim"):
-        return "claims"
+    return place
+
+
+def place_of_folder(item):
     for place, folders in FOLDERS.items():
         if any(item.path.is_relative_to(TESTS / folder) for folder in folders):
             return place

@@ -9,8 +9,7 @@ from waiting import wait_until
 WITH_18 = f"{LAST_RELEASE}-18"
 
 
-@pytest.mark.weekly
-@pytest.mark.alone  # it compiles PostgreSQL for that release
+@pytest.mark.alone  # it compiles that release
 def test_update_on_18_keeps_rows_and_both_ways_back(make_cluster, both_majors):
     cluster = make_cluster(image=released_image(WITH_18))
     checksum = fill(cluster.wait_healthy())
