@@ -12,7 +12,7 @@ RUN cmake --preset tsan -DFLUXPG_TESTS=OFF -DFLUXPG_IMAGE=ON -DPOSTGRES_HEADERS=
 FROM ${IMAGE}
 COPY --from=build /source/build/tsan/bin/fluxpgd /usr/local/bin/
 # Debian's ZeroMQ is not instrumented, so the sanitizer cannot see how its own threads hand their messages over.
-# They run no code of ours. This line also matches the stack that has started a thread.
-RUN echo race:libzmq.so > /etc/tsan-suppressions
+# They run no code of ours. When they decrypt a message, the stack shows only libsodium.
+RUN printf 'race:%s\n' libzmq.so libsodium.so > /etc/tsan-suppressions
 # With this verbosity each process writes a log, which shows that it has run under the sanitizer.
 ENV TSAN_OPTIONS="suppressions=/etc/tsan-suppressions log_path=/sanitizer/log verbosity=1"
