@@ -59,12 +59,14 @@ def copied_volume_is_reported_and_has_no_vote():
 
 def copy_starts_no_etcd_when_all_nodes_restart():
     # Other tests shorten the wait for a copy to 1 s. This one keeps the real wait, because a busy machine starts its nodes 1 s apart.
-    with Life(4, fixed_addresses=True, settings={"rules.identity_wait": None}) as c:
+    # It also keeps the real window, because after a long time down the copy's row could be a successor.
+    with Life(4, fixed_addresses=True, settings={"rules.identity_wait": None, "listing.absence_window": None}) as c:
         c.instances = 3
         three, clone = c.nodes[:3], c.nodes[3]
         c.list_only(three)
         c.start(three)
         c.wait_healthy(3, nodes=three)
+        wait_until("each has noted that it runs", lambda: all(os.path.exists(f"{node.home}/etcd/fluxpg/last-run") for node in three), 30)
         for node in three:
             node.kill()
         run("cp", "-a", three[2].home, clone.home)
@@ -104,16 +106,19 @@ def data_of_old_cluster_is_reported_and_not_started():
         c.list_only(c.nodes)
         started = len(old.log("etcd"))
         old.start()
-        wait_until("status reports it", lambda: says(old, "stay down here", cluster), 30)
+        wait_until("status reports it", lambda: says(old, "stays down here", cluster), 30)
         for node in now:
             wait_until(f"{node.name} reports it", lambda n=node: says(n, "another etcd cluster", cluster), 30)
         time.sleep(45)
         print(old.ctl("status").stdout, now[0].ctl("status").stdout)
-        check(says(old, "stay down here") and len(old.log("etcd")) == started, "the old cluster's etcd was started")
+        check(says(old, "stays down here") and len(old.log("etcd")) == started, "the old cluster's etcd was started")
         check(set_aside(old) == [] and set(now[0].members()) == members, "something was changed")
-        # Without the current cluster, it continues the old one.
+        # It continues the old cluster only when Flux no longer lists the current one.
         for node in now:
             node.kill()
+        wait_until("it waits for a silent row", lambda: says(old, "stays down here", "to be gone for good"), 60)
+        check(len(old.log("etcd")) == started, "the old cluster's etcd was started beside silent rows")
+        c.list_only([old])
         wait_until("it serves", lambda: old.etcdctl("get", "--print-value-only", "only").stdout == "copy\n", 90)
 
 
