@@ -15,4 +15,4 @@ COPY --from=build /source/build/tsan/bin/fluxpgd /usr/local/bin/
 # They run no code of ours. When they decrypt a message, the stack shows only libsodium.
 RUN printf 'race:%s\n' libzmq.so libsodium.so > /etc/tsan-suppressions
 # With this verbosity each process writes a log, which shows that it has run under the sanitizer.
-ENV TSAN_OPTIONS="suppressions=/etc/tsan-suppressions log_path=/sanitizer/log verbosity=1"
+ENV TSAN_OPTIONS="suppressions=/etc/tsan-suppressions print_suppressions=1 log_path=/sanitizer/log verbosity=1"

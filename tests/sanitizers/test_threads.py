@@ -1,5 +1,6 @@
 """ThreadSanitizer finds no race in fluxpgd, while a cluster does all that the daemon gives to other threads."""
 import pathlib
+import re
 import shutil
 
 import pytest
@@ -51,5 +52,6 @@ def test_daemon_has_no_race(make_cluster, sanitized):
     for node in cluster.nodes:
         written = "".join(file.read_text() for file in (node.folder / "sanitizer").iterdir())
         assert "Running under ThreadSanitizer" in written
+        print(f"{node.name}: excused", re.findall(r"^\d+ race:.*", written, re.MULTILINE))
         if "WARNING: ThreadSanitizer" in written:
             pytest.fail(written[written.index("WARNING: ThreadSanitizer"):], pytrace=False)
