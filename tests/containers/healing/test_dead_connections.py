@@ -77,19 +77,23 @@ def test_dropped_connection_ends(make_cluster, reads):
         session.sql(f"BEGIN; SELECT pg_advisory_xact_lock_shared({lock})")
         return session
 
+    def connections():
+        return connections_from(proxy, 5432).union(*(connections_from(node.container, 8008) for node in cluster.nodes))
+
     with contextlib.ExitStack() as at_end:
         writers = [connect(way) for way in ways]
         for session in writers:
             session.sql("INSERT INTO t VALUES (1)")
         reader = connect((primary.address, 5434))
         assert reader.sql("SELECT pg_is_in_recovery()") == "t"
+        # They stand among the others, so that a search that is not exact finds one of them.
+        earlier = connections()
+        spared = [hold(way, SPARED) for way in ways]
+        of_spared = connections() - earlier
         idle = [hold(way, DROPPED) for way in ways]
         answered = [hold(way, DROPPED) for way in ways]
-        dropped = connections_from(proxy, 5432)
-        for node in cluster.nodes:
-            dropped |= connections_from(node.container, 8008)
-        of_pool = connections_from(standby.container, 8008, "pgbouncer")
-        spared = [hold(way, SPARED) for way in ways]
+        dropped = connections() - of_spared
+        of_pool = connections_from(standby.container, 8008, "pgbouncer") - of_spared
 
         # The primary sends these answers after the drop.
         with primary.connect(dbname="appdb") as gate:
