@@ -69,6 +69,10 @@ class Primary:
                 self.streaming.add(name)
             self.acknowledge()
 
+    def may_go_on_alone(self):
+        """What fluxpgd allows once the standbys are gone."""
+        self.patroni_yml["alone_under"] = self.key.version
+
     def catch_up(self):
         self.flushed.update(dict.fromkeys(self.streaming, self.written))
         self.acknowledge()
@@ -110,12 +114,15 @@ def history(seed):
     primary = Primary(seed)
     loop = patroni_of(primary)
     for _ in range(40):
+        if primary.random.random() < 0.5:
+            primary.may_go_on_alone()
         loop()
         primary.time_passes()
     if seed % 2:
         primary.streaming = {primary.standbys[0]}
     primary.time_passes = lambda: None
     for _ in range(12):
+        primary.may_go_on_alone()
         primary.catch_up()
         loop()
     primary.written += 1
