@@ -73,6 +73,7 @@ bool Node::Impl::apply(const Rumor& rumor) {
     renew(*member, rumor);
   } else if (rumor.incarnation == member->info.incarnation && rumor.info &&
              !member->info.listens_at(rumor.info->gossip_endpoint())) {
+    member->elsewhere = rumor.info;
     conflict(rumor.id, rumor.info->gossip_endpoint());
     return true;
   }
@@ -145,6 +146,8 @@ bool Node::Impl::make_room() {
 void Node::Impl::renew(MemberView& member, const Rumor& rumor) {
   const bool moved = member.info.gossip_endpoint() != rumor.info->gossip_endpoint();
   const bool was_gone = is_gone(member.state);
+  if (moved)
+    member.elsewhere = member.info;
   member.info = *rumor.info;
   suspicions_.erase(rumor.id);
   member.accusers.clear();
@@ -252,6 +255,9 @@ void Node::Impl::flush_urgent() {
 }
 
 void Node::Impl::conflict(const NodeId& id, const Endpoint& other) {
+  MemberView* const member = find(id);
+  if (member != nullptr && member->elsewhere && member->elsewhere->listens_at(other))
+    member->last_elsewhere = now_.boot;
   const auto known = conflicts_.find({id, other});
   if (known == conflicts_.end() ? conflicts_.size() >= kMaxConflicts
                                 : now_.boot < known->second + kConflictAgain)

@@ -80,6 +80,9 @@ struct MemberView {
   TimePoint last_ping;           // when it last pinged this node
   Duration rtt{};                // smoothed
   std::vector<NodeId> accusers;  // members that suspect it
+  // The last announcement of this id at another address: a former one, or that of a copied volume.
+  std::optional<NodeInfo> elsewhere;
+  TimePoint last_elsewhere;  // when a second node last spoke from there
 };
 
 class Node {

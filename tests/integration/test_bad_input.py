@@ -59,16 +59,15 @@ def copied_volume_is_reported_and_has_no_vote():
 
 def copy_starts_no_etcd_when_all_nodes_restart():
     # Other tests shorten the wait for a copy to 1 s. This one keeps the real wait, because a busy machine starts its nodes 1 s apart.
-    # It also keeps the real window, because after a long time down the copy's row could be a successor.
-    with Life(4, fixed_addresses=True, settings={"rules.identity_wait": None, "listing.absence_window": None}) as c:
+    with Life(4, fixed_addresses=True, settings={"rules.identity_wait": None}) as c:
         c.instances = 3
         three, clone = c.nodes[:3], c.nodes[3]
         c.list_only(three)
         c.start(three)
         c.wait_healthy(3, nodes=three)
-        wait_until("each has noted that it runs", lambda: all(os.path.exists(f"{node.home}/etcd/fluxpg/last-run") for node in three), 30)
         for node in three:
             node.kill()
+            run("rm", "-f", f"{node.home}/etcd/fluxpg/last-run")  # as after a long time down
         run("cp", "-a", three[2].home, clone.home)
         run("rm", "-rf", f"{clone.home}/log", f"{clone.home}/run")
         c.list_only(c.nodes)

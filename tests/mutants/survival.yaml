@@ -320,6 +320,22 @@
       text: '!rows.empty()'
       becomes: false
 
+- name: returns-beside-a-copy-that-went-on
+  what: takes a copied volume for one of its cluster, although that names another
+  test: supervisor_test Successor.CopyMayHaveGoneOn
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: member.elsewhere->cluster == observed.state.cluster()
+      becomes: true
+
+- name: returns-beside-a-silent-copy
+  what: trusts what a copied volume has announced long ago
+  test: supervisor_test Successor.SilentCopyMayHaveGoneOn
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: now.boot - member.last_elsewhere < kCopyIsHeardFor
+      becomes: true
+
 - name: returns-before-the-successor-stops
   what: starts its old etcd while an unlisted successor may still commit
   test: supervisor_test Successor.UnlistedSuccessorGetsTheTimeToStop

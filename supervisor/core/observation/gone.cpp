@@ -1,6 +1,7 @@
 #include "supervisor/core/observation/gone.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/search.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
@@ -8,6 +9,21 @@
 namespace fluxpg::supervisor {
 
 namespace {
+
+constexpr Duration kCopyIsHeardFor = seconds(15);
+
+// A copy that names another cluster, or none, may have gone on without this one.
+bool copy_of_ours_answers_at(const Now& now, const Observation& observed,
+                             const std::string& address) {
+  const auto is_there = [&](const gossip::MemberView& member) {
+    return member.elsewhere && member.elsewhere->address == address &&
+           member.elsewhere->cluster == observed.state.cluster() &&
+           member.last_elsewhere != TimePoint{} &&
+           now.boot - member.last_elsewhere < kCopyIsHeardFor;
+  };
+  return observed.state.cluster() &&
+         std::ranges::any_of(observed.gossip.members() | std::views::values, is_there);
+}
 
 // Since when another node has answered at the address. A twin answers no ping.
 std::optional<TimePoint> address_taken_since(const Observation& observed, const NamedNode& node) {
@@ -100,7 +116,9 @@ std::vector<std::string> silent_rows(const Now& now, const Observation& observed
   std::vector<std::string> rows;
   for (const std::string& address : observed.listing.listed(now)) {
     const bool is_listed = observed.listing.presence(now, address) == discovery::Presence::kListed;
-    if (is_listed && !answers_at(observed, address))
+    const bool answers =
+        answers_at(observed, address) || copy_of_ours_answers_at(now, observed, address);
+    if (is_listed && !answers)
       rows.push_back(address);
   }
   return rows;

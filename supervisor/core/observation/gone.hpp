@@ -43,7 +43,7 @@ std::optional<Gone> gone(const Now& now, const Observation& observed, const Name
 NamedNode bearer_of(const Observation& observed, const std::string& name);
 // True if a live node, or this one, has the address.
 bool answers_at(const Observation& observed, const std::string& address);
-// The listed addresses at which no node answers.
+// The listed addresses at which no node answers, and no copy of a volume of this cluster.
 std::vector<std::string> silent_rows(const Now& now, const Observation& observed);
 // True if this node knows of none that has had the address.
 bool is_stranger(const Observation& observed, const std::string& address);

@@ -155,6 +155,21 @@ TEST_F(GossipNode, OthersWithSameIdAreReported) {
   EXPECT_EQ(node_.members().at(id_of(1)).info.address, info_of(1).address);
 }
 
+TEST_F(GossipNode, FormerAddressIsHeardOnlyIfACopySpeaksThere) {
+  handle(Tick{});
+  meet(1);
+  Rumor moved = alive(1, 2);
+  moved.info->address = "198.18.0.99";
+  rumor(moved);
+  const MemberView& member = node_.members().at(id_of(1));
+  ASSERT_TRUE(member.elsewhere);
+  EXPECT_EQ(member.elsewhere->address, info_of(1).address);
+  receive(Ping{Nonce{}, id_of(1), Incarnation{1}, where(6), false, {}, {}});
+  EXPECT_EQ(member.last_elsewhere, TimePoint{});
+  receive(Ping{Nonce{}, id_of(1), Incarnation{1}, where(1), false, {}, {}});
+  EXPECT_NE(member.last_elsewhere, TimePoint{});
+}
+
 TEST_F(GossipNode, MissingInfoIsAskedFor) {
   handle(Tick{});
   meet(1);

@@ -24,6 +24,14 @@ class Successor : public LossTest {
     doubt.take(core.observed(), answer);
     each_step();
   }
+  // A copy of the volume of node 2 announces itself at the address 9.
+  void hears_copy(ClusterId cluster) {
+    gossip::NodeInfo copy = holder(2);
+    copy.address = address_of(9);
+    copy.cluster = cluster;
+    const gossip::Rumor rumor{copy.id, copy.incarnation, gossip::State::kAlive, {}, copy};
+    core.gossip.handle(core.now, gossip::Received{{}, gossip::Sync{copy.id, false, {rumor}, {}}});
+  }
   bool keeps_etcd_down() const { return core.persistent.absence != Absence::kNone; }
 
   SuccessorDoubt doubt;
@@ -63,6 +71,33 @@ TEST_F(Successor, SilentRowMayBeTheSuccessor) {
   flux_lists({1}, minutes(2));
   EXPECT_FALSE(keeps_etcd_down());
   EXPECT_TRUE(core.persistent.has_untold_loss);
+}
+
+TEST_F(Successor, CopyOfOurVolumeIsNone) {
+  core.hears(holder(2)), core.hears(holder(3));
+  returns_after_a_day();
+  first_answer({1, 2, 3, 9});
+  EXPECT_TRUE(keeps_etcd_down());
+  hears_copy(core.etcd.cluster);
+  each_step();
+  EXPECT_FALSE(keeps_etcd_down());
+}
+
+TEST_F(Successor, CopyMayHaveGoneOn) {
+  core.hears(holder(2)), core.hears(holder(3));
+  returns_after_a_day();
+  hears_copy(ClusterId{0x5ecc});
+  first_answer({1, 2, 3, 9});
+  EXPECT_TRUE(keeps_etcd_down());
+}
+
+TEST_F(Successor, SilentCopyMayHaveGoneOn) {
+  core.hears(holder(2)), core.hears(holder(3));
+  hears_copy(core.etcd.cluster);
+  core.pass(minutes(1));
+  returns_after_a_day();
+  first_answer({1, 2, 3, 9});
+  EXPECT_TRUE(keeps_etcd_down());
 }
 
 TEST_F(Successor, UnlistedSuccessorGetsTheTimeToStop) {
