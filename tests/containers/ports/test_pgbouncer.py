@@ -13,6 +13,7 @@ runuser -u postgres -- env PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH python3 
 
 
 def test_own_tests_of_pgbouncer_pass(image):
+    """Their test_prepared_failed_prepare_pipeline has a race: it fails if the expected error arrives before its sync()."""
     done = run("docker", "run", "--rm", "--init", "--no-healthcheck", f"--volume={ROOT}/database:/ours:ro", image,
                "sh", "-ec", PLAY, check=False, timeout=3000)
     print(done.stdout[-6000:], done.stderr[-2000:])
