@@ -108,8 +108,15 @@ std::vector<Process> processes_of(pid_t init, const std::string& program) {
 std::string load_of_machine() {
   std::string load = "unknown";
   std::ifstream("/proc/loadavg") >> load;
-  return "This machine's load is " + load + ", on " +
-         std::to_string(std::thread::hardware_concurrency()) + " cores.";
+  std::string text = "This machine's load is " + load + ", on " +
+                     std::to_string(std::thread::hardware_concurrency()) + " cores.";
+  // The load also counts the processes that wait for a slow disk.
+  for (const std::string resource : {"cpu", "io", "memory"}) {
+    std::string pressure;
+    if (std::getline(std::ifstream("/proc/pressure/" + resource), pressure))
+      text += " Pressure on " + resource + ": " + pressure + ".";
+  }
+  return text;
 }
 
 bool enter_network(pid_t init) {
