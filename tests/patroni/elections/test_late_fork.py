@@ -10,8 +10,9 @@ class LateFork(Stage):
         p.sql("INSERT INTO t VALUES (2)")
         b.crash()
         p.crash()
+        # `a` wins by itself. After a failover by hand, `b` would keep its WAL for fluxpgd to compare.
+        p.dcs.write_sync_state("p", ["a"], 0, version=self.keys().sync.version)
         self.expire_leader_key()
-        a.dcs.manual_failover(None, "a")
         self.elect(a)
         until(lambda: self.keys().leader.checkpoint_after_promote, a)
         until(lambda: b.dcs.get_cluster().leader.checkpoint_after_promote)
