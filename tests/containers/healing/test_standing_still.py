@@ -96,9 +96,10 @@ def test_primary_without_a_free_slot_is_a_cause_outside(quickly_repaired):
     slot = node.name.replace("-", "_")
     node.stop()
     with primary.connect() as hog:
-        hog.sql("""SELECT pg_drop_replication_slot(%s); SELECT count(pg_create_physical_replication_slot('hog' || n, false, true))
-            FROM generate_series((SELECT count(*) + 1 FROM pg_replication_slots), current_setting('max_replication_slots')::int) n""",
-                [slot])
+        hog.sql("""SELECT count(pg_create_physical_replication_slot('hog' || n, false, true))
+            FROM generate_series((SELECT count(*) + 1 FROM pg_replication_slots), current_setting('max_replication_slots')::int) n""")
+        # The node's slot goes last, because Patroni would make it again while the others are made.
+        hog.sql("SELECT pg_drop_replication_slot(%s); SELECT pg_create_physical_replication_slot('hog', false, true)", [slot])
         node.start()
         assert "max_replication_slots" in wait_for_condition(primary, "standby-stuck", f"PostgreSQL on {node}")
     wait_until_it_replays(node, primary)
@@ -121,7 +122,8 @@ def test_rewind_brings_a_promoted_standby_back(cluster):
     primary, (node, _) = cluster.primary(), cluster.standbys()
     node.exec("patronictl", "pause", "--wait")
     node.sql("SELECT pg_promote()")
-    node.sql("SET synchronous_commit = local; CREATE TABLE dropped ()")
+    # Without the leader key, it takes statements only through its socket.
+    node.exec("psql", "-Upostgres", "-c", "SET synchronous_commit = local; CREATE TABLE dropped ()")
     assert '"fit": "can-rewind"' in node.exec("compare-wal", "/var/lib/postgresql/data").stdout
     node.exec("supervisorctl", "stop", "updater")
     node.exec("first-aid", "rewind", "/var/lib/postgresql/data")
