@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [fixed, core, sanitizers, faults, hosts, ports, backups, import, healing, failover, operating, upgrade, majors, checked]
+        shard: [fixed, core, sanitizers, faults, hosts, ports, backups, import, healing, failover, operating, manual, upgrade, majors, checked]
     steps:
       - uses: actions/checkout@v6
         with:

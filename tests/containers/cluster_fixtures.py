@@ -16,7 +16,7 @@ from waiting import locked, run
 
 BUSY_PERCENT = 80
 LOOK_SECONDS = 2
-LOOKS = 30
+LOOKS = 300  # a further cluster on a full machine slows all others, so this only ends a wait that hangs
 
 
 def pytest_configure():

@@ -14,6 +14,7 @@ from reader import Reader, blocks, section
 from stores import POSTGRES
 from waiting import run, wait_until
 
+pytestmark = pytest.mark.xdist_group("site")  # one at a time, because each machine has a Docker of its own
 PAGE = "tasks/deploy-on-servers"
 OF_FLUX = re.compile(r".*flux(?!pg).*", re.IGNORECASE)
 
