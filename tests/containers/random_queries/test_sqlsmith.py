@@ -1,7 +1,6 @@
 """Random queries through the pool, from more clients than it has sessions, neither crash nor block anything."""
 import concurrent.futures
 import itertools
-import os
 import re
 import time
 
@@ -10,7 +9,6 @@ import pytest
 from applications import APP, APP_ENVIRONMENT, APP_VARIABLES, LOCAL_READS
 from waiting import run
 
-SECONDS = int(os.environ.get("FLUXPG_SQLSMITH_SECONDS", 600))
 CLIENTS, QUERIES = 10, 300
 AS_SMITH = {**APP_ENVIRONMENT, "PGUSER": "smith", "PGPASSWORD": "smith"}
 SCHEMA = """
@@ -19,7 +17,8 @@ CREATE VIEW v AS SELECT id, note FROM t; INSERT INTO t (note, at) SELECT n::text
 
 
 @pytest.mark.alone
-def test_random_queries_cause_no_crash_and_no_hang(make_cluster):
+@pytest.mark.parametrize("seconds", [150, pytest.param(600, marks=pytest.mark.weekly)])
+def test_random_queries_cause_no_crash_and_no_hang(make_cluster, seconds):
     def client(_):
         """Each query has a timeout of one second, so a round that does not end has met a hang."""
         queries = 0
@@ -36,7 +35,7 @@ def test_random_queries_cause_no_crash_and_no_hang(make_cluster):
     primary, node = cluster.wait_healthy(), cluster.standbys()[0]
     primary.sql("CREATE ROLE smith LOGIN PASSWORD 'smith'")
     primary.sql(f"GRANT CREATE ON SCHEMA public TO smith; SET ROLE smith; {SCHEMA}", dbname=APP["dbname"])
-    seeds, end = itertools.count(1), time.monotonic() + SECONDS
+    seeds, end = itertools.count(1), time.monotonic() + seconds
     with concurrent.futures.ThreadPoolExecutor(CLIENTS) as threads:
         counts = list(threads.map(client, range(CLIENTS)))
     print("queries:", sum(counts))
