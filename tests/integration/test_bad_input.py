@@ -79,7 +79,7 @@ def copy_starts_no_etcd_when_all_nodes_restart():
         # Above, the copy may hear the original at once. Alone, only its wait holds its etcd back.
         for node in c.nodes:
             node.kill()
-        clone.settings = {"rules.identity_wait": "60s"}
+        clone.settings = {"rules.identity_wait": "60s", "postgres.recovery": "manual"}  # or it would also wait for a successor
         clone.start()
         wait_until("the copy listens", lambda: "on a copy of this volume" in json.dumps(clone.json("status")), 30)
         time.sleep(2)
