@@ -69,6 +69,8 @@ def test_settings_of_the_set_up_reach_all_nodes_and_outlast_etcd(make_cluster):
     style = "SELECT reset_val FROM pg_settings WHERE name = 'DateStyle'"  # psycopg2 sets its own
     wait_until("all nodes have it", lambda: {node.sql(style) for node in cluster.nodes} == {"SQL, DMY"})
     assert all(node.patroni()["state"] == "running" for node in cluster.nodes)
+    copies = [node.folder / "postgres/patroni.dynamic.json" for node in cluster.nodes]  # Patroni writes them after its reload
+    wait_until("all nodes have saved it", lambda: all("datestyle" in copy.read_text() for copy in copies))
     cluster.kill()
     for node in cluster.nodes:
         node.wipe("etcd")

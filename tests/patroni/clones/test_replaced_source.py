@@ -61,5 +61,5 @@ class ReplacedSource(Stage):
         processes = self.begin_slow_clone()
         for process in processes:
             process.kill()
-        self.assertTrue(within(30, lambda: len(copies()) == 2 and not set(copies()) & set(processes)))
+        self.assertTrue(within(30, lambda: len(found := copies()) == 2 and not set(found) & set(processes)))
         self.assertEqual([entry.name for entry in pathlib.Path(self.b.postgresql.data_dir).iterdir()], [".new"])
