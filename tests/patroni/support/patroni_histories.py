@@ -70,7 +70,7 @@ class Primary:
             self.acknowledge()
 
     def may_go_on_alone(self):
-        """What fluxpgd allows once the standbys are gone."""
+        """Plays fluxpgd's permission. It must be safe at any moment, also while standbys stream."""
         self.patroni_yml["alone_under"] = self.key.version
 
     def catch_up(self):
