@@ -109,7 +109,7 @@ class Node::Impl {
   void spread(Rumor rumor, bool urgent);
   void flush_urgent();
   void conflict(const NodeId& id, const Endpoint& other);
-  void doubt(const MemberView& member, Incarnation said, const Endpoint& from);
+  void doubt(MemberView& member, Incarnation said, const Endpoint& from);
   bool make_room();
   bool heard_since(const MemberView& member, TimePoint when) const;
   bool old_tombstone(const MemberView& member) const;

@@ -8,6 +8,16 @@
 
 namespace fluxpg::gossip {
 
+namespace {
+
+void note_elsewhere(MemberView& member, const NodeInfo& info) {
+  if (member.elsewhere != info)
+    member.last_elsewhere = TimePoint{};  // whoever spoke may not be who is announced now
+  member.elsewhere = info;
+}
+
+}  // namespace
+
 const char* to_text(State state) {
   return name_of(state, {"alive", "suspect", "dead", "left"});
 }
@@ -73,7 +83,7 @@ bool Node::Impl::apply(const Rumor& rumor) {
     renew(*member, rumor);
   } else if (rumor.incarnation == member->info.incarnation && rumor.info &&
              !member->info.listens_at(rumor.info->gossip_endpoint())) {
-    member->elsewhere = rumor.info;
+    note_elsewhere(*member, *rumor.info);
     conflict(rumor.id, rumor.info->gossip_endpoint());
     return true;
   }
@@ -147,7 +157,7 @@ void Node::Impl::renew(MemberView& member, const Rumor& rumor) {
   const bool moved = member.info.gossip_endpoint() != rumor.info->gossip_endpoint();
   const bool was_gone = is_gone(member.state);
   if (moved)
-    member.elsewhere = member.info;
+    note_elsewhere(member, member.info);
   member.info = *rumor.info;
   suspicions_.erase(rumor.id);
   member.accusers.clear();
@@ -255,9 +265,6 @@ void Node::Impl::flush_urgent() {
 }
 
 void Node::Impl::conflict(const NodeId& id, const Endpoint& other) {
-  MemberView* const member = find(id);
-  if (member != nullptr && member->elsewhere && member->elsewhere->listens_at(other))
-    member->last_elsewhere = now_.boot;
   const auto known = conflicts_.find({id, other});
   if (known == conflicts_.end() ? conflicts_.size() >= kMaxConflicts
                                 : now_.boot < known->second + kConflictAgain)

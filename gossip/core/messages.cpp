@@ -56,7 +56,7 @@ void Node::Impl::receive(const Ack& ack, Route route) {
   if (open != nullptr && (open->kind == Probe::Kind::kKnock || open->target == ack.from)) {
     const Probe probe = *open;
     probes_.erase(ack.nonce);
-    if (const MemberView* const member = find(ack.from); member != nullptr)
+    if (MemberView* const member = find(ack.from); member != nullptr)
       doubt(*member, ack.incarnation, probe.endpoint);
     heard_first_hand(ack.from, ack.nonce, probe, ack.statement);
     if (probe.kind == Probe::Kind::kRelay)
@@ -67,9 +67,12 @@ void Node::Impl::receive(const Ack& ack, Route route) {
 
 // Reports a live member that also answers from another address. A member that moved has a higher
 // incarnation, so this is a second node with the same id.
-void Node::Impl::doubt(const MemberView& member, Incarnation said, const Endpoint& from) {
-  if (!is_gone(member.state) && said <= member.info.incarnation && !member.info.listens_at(from))
-    conflict(member.info.id, from);
+void Node::Impl::doubt(MemberView& member, Incarnation said, const Endpoint& from) {
+  if (is_gone(member.state) || said > member.info.incarnation || member.info.listens_at(from))
+    return;
+  if (member.elsewhere && member.elsewhere->listens_at(from))
+    member.last_elsewhere = now_.boot;
+  conflict(member.info.id, from);
 }
 
 void Node::Impl::heard_first_hand(const NodeId& from, const Nonce& nonce, const Probe& probe,

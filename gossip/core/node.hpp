@@ -82,7 +82,7 @@ struct MemberView {
   std::vector<NodeId> accusers;  // members that suspect it
   // The last announcement of this id at another address: a former one, or that of a copied volume.
   std::optional<NodeInfo> elsewhere;
-  TimePoint last_elsewhere;  // when a second node last spoke from there
+  TimePoint last_elsewhere;  // when a second node last spoke to this one from there
 };
 
 class Node {

@@ -336,6 +336,22 @@
       text: now.boot - member.last_elsewhere < kCopyIsHeardFor
       becomes: true
 
+- name: takes-any-empty-copy-for-its-own
+  what: takes a copied volume without a cluster for one of its own, while it has none itself
+  test: supervisor_test Successor.CopyIsNotOursIfNeitherHasACluster
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: observed.state.cluster() != ClusterId{}
+      becomes: true
+
+- name: hears-a-copy-at-any-address
+  what: lets what a copied volume said at one address count for the next
+  test: gossip_core_test GossipNode.RumorOfACopyIsNoSignOfItsLife
+  changes:
+    - file: gossip/core/members.cpp
+      text: member.elsewhere != info
+      becomes: false
+
 - name: returns-before-the-successor-stops
   what: starts its old etcd while an unlisted successor may still commit
   test: supervisor_test Successor.UnlistedSuccessorGetsTheTimeToStop

@@ -21,7 +21,7 @@ bool copy_of_ours_answers_at(const Now& now, const Observation& observed,
            member.last_elsewhere != TimePoint{} &&
            now.boot - member.last_elsewhere < kCopyIsHeardFor;
   };
-  return observed.state.cluster() &&
+  return observed.state.cluster() != ClusterId{} &&
          std::ranges::any_of(observed.gossip.members() | std::views::values, is_there);
 }
 

@@ -170,6 +170,22 @@ TEST_F(GossipNode, FormerAddressIsHeardOnlyIfACopySpeaksThere) {
   EXPECT_NE(member.last_elsewhere, TimePoint{});
 }
 
+TEST_F(GossipNode, RumorOfACopyIsNoSignOfItsLife) {
+  handle(Tick{});
+  meet(1);
+  Rumor copy = alive(1, 1);
+  copy.info->address = info_of(6).address;
+  rumor(copy);
+  const MemberView& member = node_.members().at(id_of(1));
+  EXPECT_EQ(member.last_elsewhere, TimePoint{});
+  receive(Ping{Nonce{}, id_of(1), Incarnation{1}, where(6), false, {}, {}});
+  rumor(copy);
+  EXPECT_NE(member.last_elsewhere, TimePoint{});
+  copy.info->address = info_of(7).address;
+  rumor(copy);
+  EXPECT_EQ(member.last_elsewhere, TimePoint{}) << "nobody has spoken from the third address";
+}
+
 TEST_F(GossipNode, MissingInfoIsAskedFor) {
   handle(Tick{});
   meet(1);

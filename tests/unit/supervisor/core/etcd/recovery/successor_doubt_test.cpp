@@ -1,6 +1,7 @@
 #include "supervisor/core/etcd/recovery/successor_doubt.hpp"
 
 #include "supervisor/core/etcd/recovery/own_remains.hpp"
+#include "supervisor/core/observation/gone.hpp"
 #include "tests/unit/supervisor/core/loss_fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -30,7 +31,8 @@ class Successor : public LossTest {
     copy.address = address_of(9);
     copy.cluster = cluster;
     const gossip::Rumor rumor{copy.id, copy.incarnation, gossip::State::kAlive, {}, copy};
-    core.gossip.handle(core.now, gossip::Received{{}, gossip::Sync{copy.id, false, {rumor}, {}}});
+    const gossip::Ping ping{{}, copy.id, copy.incarnation, copy.gossip_endpoint(), false, {rumor}, {}};
+    core.gossip.handle(core.now, gossip::Received{{}, ping});
   }
   bool keeps_etcd_down() const { return core.persistent.absence != Absence::kNone; }
 
@@ -98,6 +100,14 @@ TEST_F(Successor, SilentCopyMayHaveGoneOn) {
   returns_after_a_day();
   first_answer({1, 2, 3, 9});
   EXPECT_TRUE(keeps_etcd_down());
+}
+
+TEST_F(Successor, CopyIsNotOursIfNeitherHasACluster) {
+  core.hears(holder(2)), core.hears(holder(3));
+  core.persistent.life = {};
+  hears_copy(ClusterId{});
+  core.lists({1, 2, 3, 9});
+  EXPECT_EQ(silent_rows(core.now, core.observed()), std::vector{address_of(9)});
 }
 
 TEST_F(Successor, UnlistedSuccessorGetsTheTimeToStop) {
