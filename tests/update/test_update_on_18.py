@@ -9,6 +9,7 @@ from waiting import wait_until
 WITH_18 = f"{LAST_RELEASE}-18"
 
 
+@pytest.mark.weekly  # docker/release runs it, too
 @pytest.mark.alone  # it compiles that release
 def test_update_on_18_keeps_rows_and_both_ways_back(make_cluster, both_majors):
     cluster = make_cluster(image=released_image(WITH_18))
