@@ -70,7 +70,8 @@ void Node::Impl::receive(const Ack& ack, Route route) {
 void Node::Impl::doubt(MemberView& member, Incarnation said, const Endpoint& from) {
   if (is_gone(member.state) || said > member.info.incarnation || member.info.listens_at(from))
     return;
-  if (member.elsewhere && member.elsewhere->listens_at(from))
+  if (member.elsewhere && member.elsewhere->listens_at(from) &&
+      member.elsewhere->incarnation == said)
     member.last_elsewhere = now_.boot;
   conflict(member.info.id, from);
 }

@@ -186,6 +186,16 @@ TEST_F(GossipNode, RumorOfACopyIsNoSignOfItsLife) {
   EXPECT_EQ(member.last_elsewhere, TimePoint{}) << "nobody has spoken from the third address";
 }
 
+TEST_F(GossipNode, CopyConfirmsOnlyItsLatestAnnouncement) {
+  handle(Tick{});
+  meet(1);
+  Rumor moved = alive(1, 5);
+  moved.info->address = "198.18.0.99";
+  rumor(moved);
+  receive(Ping{Nonce{}, id_of(1), Incarnation{2}, where(1), false, {}, {}});
+  EXPECT_EQ(node_.members().at(id_of(1)).last_elsewhere, TimePoint{});
+}
+
 TEST_F(GossipNode, MissingInfoIsAskedFor) {
   handle(Tick{});
   meet(1);
