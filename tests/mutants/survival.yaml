@@ -391,6 +391,22 @@
       text: std::ranges::none_of(known_voters(observed), is_listed_and_answers)
       becomes: true
 
+- name: unlisted-node-trusts-a-leaderless-voter
+  what: goes on when it is unlisted, although the only listed voter that answers has no leader
+  test: supervisor_test Successor.ListedVoterWithoutALeaderMayGoOnAlone
+  changes:
+    - file: supervisor/core/etcd/recovery/successor_doubt.cpp
+      text: observed.liveness.last_answer_named_leader(voter.node)
+      becomes: true
+
+- name: hears-an-old-announcement-of-a-copy
+  what: lets a copied volume's message confirm what it has announced before
+  test: gossip_core_test GossipNode.CopyConfirmsOnlyItsLatestAnnouncement
+  changes:
+    - file: gossip/core/messages.cpp
+      text: member.elsewhere->incarnation == said
+      becomes: true
+
 - name: yields-to-another-database
   what: gives its cluster up for one with another database
   test: supervisor_test RejoinTest.YieldsOnlyToAPrimaryOfItsOwnDatabase

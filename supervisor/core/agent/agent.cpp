@@ -269,7 +269,7 @@ bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
     return true;
   if (const auto* status = input.result ? std::get_if<etcd::Status>(&*input.result) : nullptr) {
     members_.note_life(status->header);
-    observer_.note_life(now, status->header);
+    observer_.note_life(now, *status);
   }
   const Observation observed = observer_.observed(now);
   return std::visit(

@@ -25,9 +25,10 @@ class Liveness {
     times_[node].works = at;
     times_[node].refused = {};
   }
-  void answered(const NodeId& node, TimePoint at) {
+  void answered(const NodeId& node, TimePoint at, MemberId leader = {}) {
     note(node, at);
     times_[node].answered = at;
+    times_[node].leader = leader;
   }
   // Its daemon answered, and could not confirm that its etcd works.
   void refused(const NodeId& node, TimePoint at) {
@@ -47,6 +48,7 @@ class Liveness {
   }
   // When its etcd itself last answered this node. TimePoint{}: never.
   TimePoint last_answer(const NodeId& node) const { return of(node).answered; }
+  bool last_answer_named_leader(const NodeId& node) const { return of(node).leader != MemberId{}; }
   // If its etcd never worked: since this daemon started. Earlier silence does not count.
   TimePoint last(const NodeId& node, TimePoint started) const {
     return of(node).works == TimePoint{} ? started : of(node).works;
@@ -76,6 +78,7 @@ class Liveness {
  private:
   struct Times {  // TimePoint{}: never
     TimePoint works{}, answered{}, died{}, returned{}, refused_since{}, refused{};
+    MemberId leader;  // of the last answer
   };
   Times of(const NodeId& node) const {
     const auto found = times_.find(node);

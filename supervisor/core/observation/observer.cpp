@@ -115,13 +115,13 @@ void Observer::take(const PostgresSettingsChecked& input, Effects& out) {
   out.warn(settings_->error);
 }
 
-void Observer::note_life(const Now& now, const etcd::Header& answered) {
+void Observer::note_life(const Now& now, const etcd::Status& status) {
   const EtcdView& view = cluster_.view;
-  if (!view.has_list() || answered.cluster != view.list().header.cluster)
+  if (!view.has_list() || status.header.cluster != view.list().header.cluster)
     return;
-  const auto bound = view.bindings().find(answered.member);
+  const auto bound = view.bindings().find(status.header.member);
   if (bound != view.bindings().end())
-    cluster_.liveness.answered(bound->second.node, now.boot);
+    cluster_.liveness.answered(bound->second.node, now.boot, status.leader);
 }
 
 // The signed status of this node's etcd, for another daemon.

@@ -57,7 +57,7 @@ class Observer {
     return cluster_.view.handle(now, step, result, out);
   }
   // An etcd answered, whatever it was asked.
-  void note_life(const Now& now, const etcd::Header& answered);
+  void note_life(const Now& now, const etcd::Status& status);
   // The answers of other nodes since the last call. They are evidence for open ballots.
   std::vector<gossip::Answered> take_answers() { return std::exchange(answers_, {}); }
 

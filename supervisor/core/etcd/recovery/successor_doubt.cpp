@@ -33,8 +33,10 @@ bool is_cut_off_from_list(const Now& now, const Observation& observed) {
   const auto is_listed = [&](const gossip::NodeInfo* node) {
     return observed.listing.presence(now, node->address) != discovery::Presence::kUnlisted;
   };
+  // A voter without a leader may hear nobody, although it answers. It would then go on alone.
   const auto is_listed_and_answers = [&](const KnownVoter& voter) {
     return observed.reachable_only_through_etcd(now, voter.node) &&
+           observed.liveness.last_answer_named_leader(voter.node) &&
            observed.presence(now, voter.node) != discovery::Presence::kUnlisted;
   };
   return !is_listed(&observed.gossip.self()) &&

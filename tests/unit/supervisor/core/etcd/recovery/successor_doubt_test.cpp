@@ -162,6 +162,20 @@ TEST_F(Successor, UnlistedNodeThatHearsNoListedOneStops) {
 }
 
 // A primary that is cut off writes WAL that is never acknowledged, while its successor commits.
+TEST_F(Successor, ListedVoterWithoutALeaderMayGoOnAlone) {
+  core.host.etcd.state = Process::State::kRunning;
+  MemberId leader{1};
+  each_step = [&] {
+    core.liveness.answered(node_id(3), core.now.boot, leader);
+    doubt.tick(core.now, core.observed(), core.out);
+  };
+  flux_lists({3}, minutes(10));
+  EXPECT_TRUE(core.done<StopEtcd>().empty());
+  leader = {};
+  flux_lists({3}, minutes(2));
+  EXPECT_FALSE(core.done<StopEtcd>().empty());
+}
+
 TEST_F(Successor, AnnouncedTimeIsBeforeTheMajorityWent) {
   OwnRemains remains;
   const Now lost = core.now;
