@@ -71,6 +71,7 @@ def copy_starts_no_etcd_when_all_nodes_restart():
         run("cp", "-a", three[2].home, clone.home)
         run("rm", "-rf", f"{clone.home}/log", f"{clone.home}/run")
         c.list_only(c.nodes)
+        clone.settings = {"postgres.recovery": "manual"}  # or a wait for a successor would hold it back, too
         c.start([clone, *three])
         wait_until("the copy reports it", lambda: says(clone, "answers with this node's id"), 30)
         wait_until("the others serve", lambda: three[0].etcdctl("get", "x").returncode == 0, 60)
@@ -79,7 +80,7 @@ def copy_starts_no_etcd_when_all_nodes_restart():
         # Above, the copy may hear the original at once. Alone, only its wait holds its etcd back.
         for node in c.nodes:
             node.kill()
-        clone.settings = {"rules.identity_wait": "60s", "postgres.recovery": "manual"}  # or it would also wait for a successor
+        clone.settings["rules.identity_wait"] = "60s"
         clone.start()
         wait_until("the copy listens", lambda: "on a copy of this volume" in json.dumps(clone.json("status")), 30)
         time.sleep(2)
