@@ -1,6 +1,8 @@
 """PgBouncer's own tests, from Debian's source package, against our build of it. They run with our two settings off."""
 import re
 
+import pytest
+
 from cluster import ROOT
 from waiting import run
 
@@ -12,6 +14,7 @@ cp /usr/sbin/pgbouncer /pgbouncer; chown -R postgres: /pgbouncer; cd /pgbouncer
 runuser -u postgres -- env PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH python3 -m pytest -q --tb=short --show-capture=no test"""
 
 
+@pytest.mark.weekly
 def test_own_tests_of_pgbouncer_pass(image):
     """Their test_prepared_failed_prepare_pipeline has a race: it fails if the expected error arrives before its sync()."""
     done = run("docker", "run", "--rm", "--init", "--no-healthcheck", f"--volume={ROOT}/database:/ours:ro", image,

@@ -47,7 +47,7 @@ def victims_of(who, cluster, step, worker):
     return [worker if step == "retire" else next((node for node in standbys if node.name == second), standbys[0])]
 
 
-@pytest.mark.parametrize("who", ["primary", "standby", "all", "all_with_etcd"])
+@pytest.mark.parametrize("who", ["primary", "standby", pytest.param("all", marks=pytest.mark.weekly), "all_with_etcd"])
 def test_kill_in_each_step(make_cluster, both_majors, who):
     cluster, writer, gates = started(make_cluster, both_majors)
     gates.close(STEPS[0])

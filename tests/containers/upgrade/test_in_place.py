@@ -91,6 +91,7 @@ def test_nodes_get_the_variable_one_by_one_and_restart_twice(make_cluster, both_
     assert writer.missing(cluster.primary()) == []
 
 
+@pytest.mark.weekly  # the simulator upgrades five nodes for each release
 @pytest.mark.alone
 def test_five_nodes(make_cluster, both_majors):
     cluster = make_cluster(5, image=both_majors)
