@@ -16,6 +16,8 @@ SAMPLE_BYTES, FAST_LINK_MS = 2_000_000, 160
 # The source's kernel answers keepalives however slow the clone is. Half a minute lets a large clone outlast a short outage, and is well
 # below the time that fluxpgd waits before it restarts Patroni.
 TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 10, "keepalives_interval": 5, "tcp_user_timeout": 30000}
+# An error on the source cuts a compressed stream within a file. pg_basebackup then says this, instead of quoting that error.
+HIDDEN_ERROR = "COPY stream ended before last file was finished"
 TABLESPACES = "SELECT oid, pg_catalog.pg_tablespace_location(oid) FROM pg_catalog.pg_tablespace"
 
 
@@ -28,6 +30,7 @@ class Clone:
         self._postgresql = postgresql
         self._leader: str | None = None
         self._cancelled = threading.Event()
+        self._source_has_error = False
 
     def begin(self, leader: str | None) -> None:
         """`leader` is the name of the source, or None if the source is not the leader."""
@@ -64,8 +67,18 @@ class Clone:
         self._postgresql.cancellable.call(command, env=env, communicate=answer)
         return os.fsdecode(answer.get("stdout", b""))
 
+    def read_errors(self, output: str) -> None:
+        """Takes what pg_basebackup has printed. An error of the source counts until an attempt has none."""
+        if HIDDEN_ERROR in output:
+            self._source_has_error = True
+        elif "error: " not in output:
+            self._source_has_error = False
+
     def compression(self, source: str, env: dict[str, str]) -> str:
         """Returns the option for pg_basebackup."""
+        if self._source_has_error:
+            logger.info("The clone is not compressed, so that pg_basebackup can quote the source's error")
+            return "--compress=none"
         output = self._ask(source, env, "-o", os.devnull, "-c", r"\timing", "-c", f"SELECT pg_catalog.repeat('x', {SAMPLE_BYTES})")
         took = re.search(r"(\d+)\.\d+ ms", output)
         method = "lz4" if took and int(took[1]) < FAST_LINK_MS else "zstd:1"

@@ -9,6 +9,7 @@ import os
 import re
 import sys
 import tempfile
+from collections.abc import Callable
 from typing import Any
 
 from fluxpg.contract import SERVER_MESSAGES
@@ -55,7 +56,7 @@ def begin() -> None:
     logging.getLogger("patroni").addHandler(_WITNESS)
 
 
-def call(cancellable: Any, command: list[str], env: dict[str, str]) -> Any:
+def call(cancellable: Any, command: list[str], env: dict[str, str], read_errors: Callable[[str], None] | None = None) -> Any:
     """Runs a tool, and returns its exit code. A pipe would stay open as long as one of its children lives."""
     with tempfile.NamedTemporaryFile("r", errors="replace", dir="/dev/shm") as errors:
         try:
@@ -64,3 +65,5 @@ def call(cancellable: Any, command: list[str], env: dict[str, str]) -> Any:
             output = errors.read(1 << 16)
             sys.stderr.write(output)
             _quote_tool(output)
+            if read_errors:
+                read_errors(output)

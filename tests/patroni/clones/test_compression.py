@@ -15,3 +15,13 @@ class Compression(Stage):
             with mock.patch.object(clone, "FAST_LINK_MS", fast_link_ms), mock.patch.object(program, "call", wraps=program.call) as call:
                 until(lambda: self.b.rows() == 1, self.p, self.b)
             self.assertIn(option, [word for each in call.call_args_list for word in each.args[0]])
+
+    def test_unquoted_error_turns_it_off_until_an_attempt_succeeds(self):
+        copy = self.b.postgresql.bootstrap.copy
+        for output, is_compressed in (("pg_basebackup: error: could not read COPY data", True),
+                                      ("pg_basebackup: error: COPY stream ended before last file was finished", False),
+                                      ("pg_basebackup: error: backup failed: ERROR:  could not open file", False),
+                                      ("", True)):
+            copy.read_errors(output)
+            option = copy.compression(f"postgresql://postgres@{self.p.address}/postgres", {})
+            self.assertEqual(option != "--compress=none", is_compressed, output)
