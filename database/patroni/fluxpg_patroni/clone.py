@@ -34,6 +34,8 @@ class Clone:
 
     def begin(self, leader: str | None) -> None:
         """`leader` is the name of the source, or None if the source is not the leader."""
+        if leader != self._leader:
+            self._source_has_error = False
         self._leader = leader
         self._cancelled.clear()
 
@@ -68,7 +70,7 @@ class Clone:
         return os.fsdecode(answer.get("stdout", b""))
 
     def read_errors(self, output: str) -> None:
-        """Takes what pg_basebackup has printed. An error of the source counts until an attempt has none."""
+        """Takes what pg_basebackup has printed. An error of the source counts until an attempt has none, or the source changes."""
         if HIDDEN_ERROR in output:
             self._source_has_error = True
         elif "error: " not in output:

@@ -25,3 +25,8 @@ class Compression(Stage):
             copy.read_errors(output)
             option = copy.compression(f"postgresql://postgres@{self.p.address}/postgres", {})
             self.assertEqual(option != "--compress=none", is_compressed, output)
+        copy.read_errors(clone.HIDDEN_ERROR)
+        for source, is_compressed in (("p", False), ("a", True)):
+            copy.begin(source)
+            option = copy.compression(f"postgresql://postgres@{self.p.address}/postgres", {})
+            self.assertEqual(option != "--compress=none", is_compressed, source)
