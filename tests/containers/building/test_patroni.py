@@ -68,7 +68,7 @@ def test_build_names_the_patch_that_does_not_apply(image):
 def test_build_tests_another_version(image, needed_patch):
     script = f"""cd {SOURCE}; sed -i 's/^tested .*/tested another/' /usr/local/share/fluxpg/sources/patroni
                  find tests -name 'test_*' ! -name test_lagging_standby.py -delete
-                 [ {needed_patch} = kept ] || rm patches/0[89]* patches/[12]*
+                 [ {needed_patch} = kept ] || rm patches/0[6-9]*
                  ./install; ./install {SOURCE}/tests"""
     done = in_image(image, script, without=PATCHES)
     assert "Ran 1 test" in done.stderr

@@ -39,7 +39,7 @@ def _has_stopped(kills: bool) -> bool:
 
 
 def stop_with_leader_key() -> None:
-    """See database/patroni/patches/18-upgrade-stop.patch."""
+    """See database/patroni/patches/07-failover-and-stop.patch."""
     with open(contract.UPGRADE_STOP, "a") as sign:
         fcntl.flock(sign, fcntl.LOCK_EX)
         processes.wait_until(lambda: _has_stopped(kills=False))
