@@ -81,11 +81,8 @@ class Picker final : public json::json_sax_t {
         document.repeats = true;
       document.data = kind;
     }
-    if (depth_ == 2 && in_data_ && document.data == Data::kList) {
+    if (depth_ == 2 && in_data_ && document.data == Data::kList)
       ++document.items;
-      if (kind != Data::kObject)
-        document.only_objects = false;
-    }
   }
 
   // The object that is being read, if it is "data" itself or one of its rows.

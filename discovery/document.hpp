@@ -30,7 +30,6 @@ struct Document {
   Data data = Data::kMissing;
   Fields fields;             // of "data", if it is an object
   std::size_t items = 0;     // in "data", if it is a list
-  bool only_objects = true;  // true if all these items are objects
   std::vector<Fields> rows;  // the first `max_rows` objects
 };
 

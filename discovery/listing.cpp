@@ -7,6 +7,9 @@
 namespace fluxpg::discovery {
 namespace {
 
+// A host renews its row every hour, and Flux drops a row this long after the last renewal.
+constexpr Duration kRowOfDeadHostLasts = minutes(125);
+
 std::string counted(std::uint64_t count, const char* noun) {
   return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
 }
@@ -48,10 +51,12 @@ void Listing::handle(const Now& now, const Answer& answer) {
   last_good_ = now.boot;
   last_fault_.clear();
   const Mark mark{now.boot, good_answers_, points_};
+  unreadable_[good.unreadable] = mark;
   for (const Row& row : good.rows) {
     Address& known = addresses_[row.address];
     known.last_seen = mark;
     known.named = true;
+    known.unreadable_beside = good.unreadable;
     known.running_since = std::max(known.running_since, row.running_since);
   }
   for (auto& [address, known] : addresses_) {
@@ -126,14 +131,39 @@ std::size_t Listing::listed_by(const Now& now, const std::string& address) const
   return static_cast<std::size_t>(std::count_if(backends_.begin(), backends_.end(), names_it));
 }
 
+const Listing::Address& Listing::known_of(const std::string& address) const {
+  const auto known = addresses_.find(address);
+  return known == addresses_.end() ? forgotten_ : known->second;
+}
+
+std::optional<Listing::Mark> Listing::perhaps_listed(const Address& known) const {
+  const Mark named = std::ranges::max(heard_since_, known.last_seen, {}, &Mark::answers);
+  if (last_good_ - named.at > kRowOfDeadHostLasts)
+    return std::nullopt;
+  Mark latest = named;
+  for (const auto& [rows, answer] : unreadable_) {
+    if (rows > known.unreadable_beside && answer.answers > latest.answers)
+      latest = answer;
+  }
+  return latest.answers > named.answers ? std::optional(latest) : std::nullopt;
+}
+
+TimePoint Listing::perhaps_listed_at(const std::string& address) const {
+  return perhaps_listed(known_of(address)).value_or(Mark{}).at;
+}
+
 Listing::Absence Listing::absence(const Now& now, const std::string& address,
                                   Duration window) const {
-  const auto known = addresses_.find(address);
-  const Address& address_known = known == addresses_.end() ? forgotten_ : known->second;
+  const Address& address_known = known_of(address);
   const bool before_silence = address_known.last_seen.answers <= heard_since_.answers;
-  const Mark& named = before_silence ? heard_since_ : address_known.last_seen;
+  Mark named = before_silence ? heard_since_ : address_known.last_seen;
   Absence result;
   result.since = before_silence ? heard_since_.at : address_known.absent_since.value_or(last_good_);
+  if (const auto perhaps = perhaps_listed(address_known)) {
+    named = *perhaps;
+    result.since = std::max(result.since, perhaps->at);
+    result.is_delayed = true;
+  }
   result.answers = good_answers_ - named.answers;
   result.points = points_ - named.points;
   // All answers since then lacked the address, so each backend that answered since then confirms
@@ -201,6 +231,8 @@ std::string Listing::describe(const Now& now, const std::string& address, Durati
     return "listed by " + counted(count, "backend") + " for " +
            whole_seconds(now.boot - since.value_or(now.boot));
   }
+  if (seen.is_delayed && !seen.enough)
+    return "perhaps listed, because the Flux API has a row without a valid address";
   std::string text = "missing in " + counted(seen.answers, "answer") + " of " +
                      counted(seen.backends, "backend") + " for " +
                      whole_seconds(now.boot - seen.since);

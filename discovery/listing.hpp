@@ -51,6 +51,10 @@ const char* to_text(Presence presence);  // "unknown", "listed", "unlisted"
 // - Faulty answers change nothing. An empty list is a fault.
 // - At the start, and after a silence longer than `fresh`, counting starts again with the first
 //   valid answer, because backends are least reliable after an outage.
+// - A row that cannot be read may be that of a missing address, so the absence starts again with
+//   each such answer. There are two exceptions, or one lasting row would keep every dead node
+//   listed: the address was last listed beside as many such rows, or it has been missing for longer
+//   than Flux keeps the row of a dead host.
 class Listing {
  public:
   explicit Listing(ListingConfig config) : config_(config) {}
@@ -65,6 +69,8 @@ class Listing {
   Presence presence(const Now& now, const std::string& address, Duration window) const;
   // Start of the absence; nullopt if the address is listed, or before the first valid answer.
   std::optional<TimePoint> absent_since(const Now& now, const std::string& address) const;
+  // When the latest answer came whose unreadable rows may name this address. TimePoint{}: none did.
+  TimePoint perhaps_listed_at(const std::string& address) const;
   // One line for `status` and `explain`: "missing in 3 answers of 2 backends for 64 s".
   std::string describe(const Now& now, const std::string& address) const {
     return describe(now, address, config_.absence_window);
@@ -107,6 +113,7 @@ class Listing {
     bool named = false;  // true if an answer contained it; false if it was only expected
     std::optional<TimePoint> listed_since;
     std::optional<WallPoint> running_since;
+    std::size_t unreadable_beside = 0;  // unreadable rows in the latest answer that contained it
   };
   struct Backend {
     Mark last_answer;
@@ -119,10 +126,13 @@ class Listing {
     std::size_t backends = 0;
     std::size_t backends_needed = 1;
     bool enough = false;
+    bool is_delayed = false;  // by a row that cannot be read
   };
   bool is_partial_list(const Now& now, const std::set<std::string>& rows) const;
   bool is_fresh(const Now& now, TimePoint at) const { return now.boot - at <= config_.fresh; }
   std::size_t listed_by(const Now& now, const std::string& address) const;
+  const Address& known_of(const std::string& address) const;
+  std::optional<Mark> perhaps_listed(const Address& known) const;
   Absence absence(const Now& now, const std::string& address, Duration window) const;
   void forget_old(const Now& now);
 
@@ -131,6 +141,7 @@ class Listing {
   std::map<std::string, Backend> backends_;
   Address forgotten_;  // the forgotten address that was seen last; used for unknown addresses
   Mark heard_since_;   // start of the current period without a silence longer than `fresh`
+  std::map<std::size_t, Mark> unreadable_;  // the latest answer with that many unreadable rows
   TimePoint last_good_{};
   std::uint64_t good_answers_ = 0;
   std::uint64_t points_ = 0;

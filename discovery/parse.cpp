@@ -78,8 +78,24 @@ Expected<Row, Bad> row(std::string_view app, const Fields& fields) {
   return *result;
 }
 
-Expected<std::vector<Row>, Bad> rows(std::string_view app, int http_status, std::string_view body,
-                                     const ParseLimits& limits) {
+// Of two instances behind one address, the older one stays.
+std::vector<Row> one_per_address(std::vector<Row> rows) {
+  std::ranges::sort(rows, {}, [](const Row& each) {
+    return std::tie(each.address, each.running_since, each.api_port);
+  });
+  std::vector<Row> merged;
+  for (Row& each : rows) {
+    if (merged.empty() || merged.back().address != each.address) {
+      merged.push_back(std::move(each));
+    } else if (merged.back().api_port != each.api_port) {
+      merged.back().twins_since.push_back(each.running_since);
+    }
+  }
+  return merged;
+}
+
+Expected<Good, Bad> locations(std::string_view app, int http_status, std::string_view body,
+                              const ParseLimits& limits) {
   const auto document = envelope(http_status, body, limits);
   if (!document)
     return unexpected(document.error());
@@ -93,28 +109,23 @@ Expected<std::vector<Row>, Bad> rows(std::string_view app, int http_status, std:
         bad(Fault::kTooManyRows,
             count + " rows, but at most " + std::to_string(limits.max_rows) + " are accepted"));
   }
-  if (!document->only_objects)
-    return unexpected(bad(Fault::kBadRow, "a row is not an object"));
-  std::vector<Row> result;
+  std::vector<Row> readable;
+  Bad last_fault = bad(Fault::kBadRow, "a row is not an object");
   for (const Fields& fields : document->rows) {
     const auto checked = row(app, fields);
-    if (!checked)
+    if (checked) {
+      readable.push_back(*checked);
+    } else if (checked.error().fault == Fault::kBadRow) {
+      last_fault = checked.error();
+    } else {
       return unexpected(checked.error());
-    result.push_back(*checked);
-  }
-  // Of two instances behind one address, the older one stays.
-  std::ranges::sort(result, {}, [](const Row& each) {
-    return std::tie(each.address, each.running_since, each.api_port);
-  });
-  std::vector<Row> merged;
-  for (Row& each : result) {
-    if (merged.empty() || merged.back().address != each.address) {
-      merged.push_back(std::move(each));
-    } else if (merged.back().api_port != each.api_port) {
-      merged.back().twins_since.push_back(each.running_since);
     }
   }
-  return merged;
+  if (readable.empty())
+    return unexpected(last_fault);
+  const std::size_t unreadable = document->items - readable.size();
+  return Good{
+      .backend = "", .rows = one_per_address(std::move(readable)), .unreadable = unreadable};
 }
 
 }  // namespace
@@ -144,11 +155,13 @@ std::optional<WallPoint> date_from_text(std::string_view text) {
 Answer parse_locations(std::string_view app, const std::string& backend, int http_status,
                        std::string_view body, const ParseLimits& limits) {
   const std::string name = printable(backend, kMaxBackend);
-  auto result = rows(app, http_status, body, limits);
-  if (result)
-    return Good{name, std::move(*result)};
-  result.error().backend = name;
-  return std::move(result.error());
+  auto result = locations(app, http_status, body, limits);
+  if (!result) {
+    result.error().backend = name;
+    return std::move(result.error());
+  }
+  result->backend = name;
+  return std::move(*result);
 }
 
 Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::string& backend,

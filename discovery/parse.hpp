@@ -18,7 +18,8 @@ struct ParseLimits {
   std::size_t max_rows = 1000;
 };
 
-// `backend` is the header FLUXNODE, or the base URL. One bad row makes the whole answer invalid.
+// `backend` is the header FLUXNODE, or the base URL. A row that cannot be read is only counted,
+// because Flux may keep it for as long as its host runs. At least one row must be readable.
 Answer parse_locations(std::string_view app, const std::string& backend, int http_status,
                        std::string_view body, const ParseLimits& limits);
 // `instances` of /apps/appspecifications/{app}, between 1 and 100.

@@ -41,7 +41,7 @@ enum class Fault : std::uint8_t {
   kStatusError,  // {"status":"error"}
   kShape,        // JSON of another structure
   kTooManyRows,  // more rows than any app can have
-  kBadRow,       // a row without a valid IPv4 address
+  kBadRow,       // no row can be read
   kForeignApp,   // a row of another app
   kEmpty,        // an empty list; this backend may have lost its data
 };
@@ -52,6 +52,7 @@ struct Good {
   std::string backend;                       // header FLUXNODE, or the base URL
   std::vector<Row> rows;                     // sorted, one per address
   std::vector<std::string> unresolved = {};  // names in NODES whose lookup failed
+  std::size_t unreadable = 0;                // further rows, without a name or a valid address
 };
 struct Bad {
   std::string backend;  // may be empty

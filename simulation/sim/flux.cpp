@@ -67,7 +67,7 @@ discovery::Answer Flux::as_text(Lie lie, const std::string& backend,
       body = document(texts);
       break;
     case Lie::kBadRow:
-      texts.push_back(row(app_, "host.example"));
+      texts.push_back(row(app_, ""));
       body = document(texts);
       break;
     case Lie::kNotAList:

@@ -94,6 +94,30 @@
       text: result.backends >= result.backends_needed
       becomes: true
 
+- name: unreadable-row-unlists
+  what: treats an address as unlisted although a row that cannot be read may be its own
+  test: discovery_test Listing.UnreadableRowMayNameAMissingAddress
+  changes:
+    - file: discovery/listing.cpp
+      text: rows > known.unreadable_beside
+      becomes: false
+
+- name: gone-despite-unreadable-row
+  what: takes a node for gone although a row that cannot be read may be its own
+  test: supervisor_test GoneTest.UnreadableRowMayBeItsOwn
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: std::max(silent, observed.listing.perhaps_listed_at(node.address))
+      becomes: silent
+
+- name: relays-an-incomplete-list
+  what: passes on a list without its unreadable rows
+  test: supervisor_test ListRelayTest.AnswerWithUnreadableRowIsNotPassedOn
+  changes:
+    - file: supervisor/core/observation/list_relay.cpp
+      text: good->unreadable > 0
+      becomes: false
+
 - name: obeys-another-cluster
   what: accepts answers of another cluster
   test: supervisor_test EtcdView.AnswersOfOtherClusterAreIgnored

@@ -32,11 +32,17 @@ TEST(Faults, NamesDiffer) {
 
 TEST_F(Fault, WrongApiAnswersGiveTheirFault) {
   using discovery::Fault;
-  const std::pair<const char*, discovery::Fault> lies[] = {
-      {"api-error", Fault::kStatusError}, {"api-truncated", Fault::kNotJson},      {"api-html", Fault::kNotJson},
-      {"api-502", Fault::kHttpStatus},    {"api-foreign-row", Fault::kForeignApp}, {"api-bad-row", Fault::kBadRow},
-      {"api-null", Fault::kShape},        {"api-not-text", Fault::kNotText},       {"api-too-many-rows", Fault::kTooManyRows},
-      {"api-down", Fault::kUnreachable},  {"api-hangs", Fault::kTimeout},          {"api-empty", Fault::kEmpty}};
+  const std::pair<const char*, discovery::Fault> lies[] = {{"api-error", Fault::kStatusError},
+                                                           {"api-truncated", Fault::kNotJson},
+                                                           {"api-html", Fault::kNotJson},
+                                                           {"api-502", Fault::kHttpStatus},
+                                                           {"api-foreign-row", Fault::kForeignApp},
+                                                           {"api-null", Fault::kShape},
+                                                           {"api-not-text", Fault::kNotText},
+                                                           {"api-too-many-rows", Fault::kTooManyRows},
+                                                           {"api-down", Fault::kUnreachable},
+                                                           {"api-hangs", Fault::kTimeout},
+                                                           {"api-empty", Fault::kEmpty}};
   for (const auto& [name, expected] : lies) {
     inject(name, 0, seconds(5));
     EXPECT_EQ(bad(), expected) << name;

@@ -16,6 +16,18 @@ TEST(Joining, NewNodeBecomesLearnerThenVoter) {
   EXPECT_TRUE(sim.everybody_works());
 }
 
+TEST(Joining, LastingRowWithoutAddressStopsNoFoundingEvictionOrJoin) {
+  Scene sim({.hosts = 5, .instances = 3});
+  sim.flux().lie(Lie::kBadRow);
+  sim.found(3);
+  sim.vanish(2);
+  sim.flux().unlist(sim.host(2).address);
+  ASSERT_TRUE(sim.run_until([&] { return sim.voters() == 2; }, minutes(3)));
+  sim.start(3);
+  ASSERT_TRUE(sim.run_until([&] { return sim.is_voter(3); }, minutes(2)));
+  EXPECT_EQ(sim.voters(), 3U);
+}
+
 TEST(Joining, RestartedVoterStaysVoter) {
   Scene sim({.hosts = 3});
   sim.found(3);

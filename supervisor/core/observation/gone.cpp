@@ -45,7 +45,8 @@ std::optional<Gone> gone_by_list(const Now& now, const Observation& observed, co
   if (node.address.empty() && !silent_rows(now, observed).empty())
     return std::nullopt;
   const Duration window = gone_after(observed.config);
-  const auto omitted = observed.omissions.since(now.boot, node.address, silent, window);
+  const TimePoint earliest = std::max(silent, observed.listing.perhaps_listed_at(node.address));
+  const auto omitted = observed.omissions.since(now.boot, node.address, earliest, window);
   return omitted ? std::optional(Gone{*omitted, *omitted + window}) : std::nullopt;
 }
 

@@ -19,6 +19,9 @@ void ListRelay::take(const Now& now, const Observation& observed, const discover
     return;
   }
   fails_since_ = kNever;
+  // A copy cannot tell of unreadable rows, so its receiver would take the list for complete.
+  if (good->unreadable > 0)
+    return;
   gossip::ListCopy copy{good->backend, {}, observed.instances};
   for (const discovery::Row& row : good->rows)
     copy.rows.push_back({row.address, row.running_since});

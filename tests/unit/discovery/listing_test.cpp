@@ -23,9 +23,9 @@ struct Story {
   Listing listing{ListingConfig{}};
   Now now = at(seconds(0));
 
-  void good(int second, const std::string& backend, const std::vector<std::string>& addresses) {
+  void good(int second, const std::string& backend, const std::vector<std::string>& addresses, std::size_t unreadable = 0) {
     now = at(seconds(second));
-    Good answer{backend, {}};
+    Good answer{backend, {}, {}, unreadable};
     for (const auto& address : addresses) answer.rows.push_back({address, 16127});
     listing.handle(now, answer);
   }
@@ -288,6 +288,44 @@ TEST(Listing, ForgottenAddressIsNotUnlisted) {
   EXPECT_NE(listing.presence(at(seconds(264)), kB), Presence::kUnlisted) << "missing for 59 s";
   good(265, "b4", {kA, kD, kE});
   EXPECT_EQ(listing.presence(at(seconds(265)), kB), Presence::kUnlisted);
+}
+
+TEST(Listing, UnreadableRowMayNameAMissingAddress) {
+  Story s;
+  s.good(0, "b", {kA, kB, kC});
+  for (int t = 60; t <= 600; t += 60) s.good(t, "b", {kA, kB}, 1);
+  EXPECT_EQ(s.of(kA), Presence::kListed);
+  EXPECT_EQ(s.of(kC), Presence::kUnknown);
+  EXPECT_EQ(s.of(kD), Presence::kUnknown) << "a node that was never listed may have that row, too";
+  EXPECT_THAT(s.listing.describe(s.now, kC), HasSubstr("a row without a valid address"));
+  s.good(610, "b", {kA, kB});
+  s.good(659, "b", {kA, kB});
+  EXPECT_EQ(s.of(kC), Presence::kUnknown) << "the window starts with the last unreadable row";
+  s.good(660, "b", {kA, kB});
+  EXPECT_EQ(s.of(kC), Presence::kUnlisted);
+}
+
+TEST(Listing, UnreadableRowBesideAnAddressIsNotItsRow) {
+  Story s;
+  s.good(0, "b", {kA, kB, kC}, 1);
+  s.good(60, "b", {kA, kB}, 1);
+  s.good(120, "b", {kA, kB}, 1);
+  EXPECT_EQ(s.of(kC), Presence::kUnlisted);
+  s.good(130, "b", {kA}, 2);
+  s.good(140, "b", {kA}, 1);
+  s.good(150, "b", {kA}, 2);
+  s.good(200, "b", {kA}, 1);
+  EXPECT_EQ(s.of(kB), Presence::kUnknown) << "the second row may be its own";
+}
+
+TEST(Listing, UnreadableRowOutlastsNoRowOfADeadHost) {
+  Story s;
+  s.good(0, "b", {kA, kB, kC});
+  for (int minute = 1; minute <= 125; ++minute) s.good(60 * minute, "b", {kA, kB}, 1);
+  EXPECT_EQ(s.of(kC), Presence::kUnknown);
+  s.good(60 * 126, "b", {kA, kB}, 1);
+  EXPECT_EQ(s.of(kC), Presence::kUnlisted);
+  EXPECT_TRUE(s.listing.can_detect_absence(s.now));
 }
 
 TEST(Listing, SameAnswersGiveSameResult) {

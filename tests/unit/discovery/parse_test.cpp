@@ -34,6 +34,20 @@ TEST(Parse, BareIpMeansDefaultPort) {
               ElementsAre(Row{"198.18.0.11", 16147}, Row{"198.18.0.12", 16127}));
 }
 
+TEST(Parse, UnreadableRowLeavesTheOthers) {
+  for (const std::string row :
+       {R"({"name":"orders-db","ip":""})", R"({"name":"orders-db"})", R"({"name":"orders-db","ip":null})", R"({"name":"orders-db","ip":3})",
+        R"({"name":"orders-db","ip":["198.18.0.12"]})", R"({"name":"orders-db","ip":":16127"})", R"({"name":"orders-db","ip":"::1"})",
+        R"({"name":"orders-db","ip":"198.18.0.12:0"})", R"({"ip":"198.18.0.12"})", "null", "[]", "{}"}) {
+    const std::string rows = row + R"(,{"name":"orders-db","ip":"198.18.0.11"},{"name":"orders-db","ip":"198.18.0.11"},)" + row;
+    const auto answer = parse_locations("orders-db", "b", 200, R"({"status":"success","data":[)" + rows + "]}", {});
+    const auto* good = std::get_if<Good>(&answer);
+    ASSERT_NE(good, nullptr) << row;
+    EXPECT_THAT(good->rows, ElementsAre(Row{"198.18.0.11", 16127})) << row;
+    EXPECT_EQ(good->unreadable, 2U) << row;
+  }
+}
+
 TEST(Parse, DuplicatesAreMerged) {
   EXPECT_THAT(good_rows(R"([{"name":"orders-db","ip":"198.18.0.11"},{"name":"orders-db","ip":"198.18.0.11:16127"},
                             {"name":"orders-db","ip":"198.18.0.11"},{"name":"orders-db","ip":"198.18.0.11:16137"}])"),

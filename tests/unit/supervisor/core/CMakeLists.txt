@@ -15,5 +15,5 @@ fluxpg_test(supervisor_test quick LINK fluxpg_agent SOURCES agent/agent_test.cpp
   postgres/maintenance/placement_test.cpp postgres/health/traffic_meter_test.cpp postgres/health/own_cores_test.cpp
   postgres/health/diagnosis_test.cpp postgres/database/database_test.cpp etcd/bootstrap/restarted_founder_test.cpp etcd/recovery/restore_test.cpp agent/small_parts_test.cpp
   etcd/recovery/survivor_survey_test.cpp etcd/recovery/certainty_test.cpp etcd/member/healed_cut_test.cpp
-  etcd/member/unreachable_leader_test.cpp postgres/database/first_database_test.cpp observation/gone_test.cpp
+  etcd/member/unreachable_leader_test.cpp postgres/database/first_database_test.cpp observation/gone_test.cpp observation/list_relay_test.cpp
   etcd/recovery/successor_doubt_test.cpp postgres/database/standby_wait_test.cpp postgres/database/stalled_election_test.cpp)

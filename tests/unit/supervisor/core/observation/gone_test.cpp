@@ -28,6 +28,19 @@ TEST_F(GoneTest, NodeThatIsHeardIsNotGone) {
   EXPECT_FALSE(is_gone("n3"));
 }
 
+TEST_F(GoneTest, UnreadableRowMayBeItsOwn) {
+  for (int i = 0; i < 30; ++i) {
+    core.pass(seconds(10));
+    const discovery::Good answer{"server" + std::to_string(i % 2), {{address_of(1)}, {address_of(3)}}, {}, 1};
+    core.listing.handle(core.now, answer);
+    core.omissions.take(core.now.boot, answer, true);
+  }
+  flux_lists({1, 3}, seconds(110));
+  EXPECT_FALSE(is_gone());
+  flux_lists({1, 3}, seconds(20));
+  EXPECT_TRUE(is_gone());
+}
+
 TEST_F(GoneTest, OneBackendIsNotEnough) {
   for (int i = 0; i < 30; ++i) core.pass(seconds(10)), core.lists({1, 3});
   EXPECT_FALSE(is_gone());
