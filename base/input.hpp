@@ -1,4 +1,4 @@
-// Helps parsers with text and numbers that come from outside.
+// Helps parsers with numbers that come from outside.
 #pragma once
 
 #include <cstdint>
@@ -7,16 +7,6 @@
 #include <utility>
 
 namespace fluxpg {
-
-// Puts '?' for each control character, so that an error that quotes its input stays one line in a
-// log or a terminal.
-inline std::string as_one_line(std::string text) {
-  for (char& c : text) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f)
-      c = '?';
-  }
-  return text;
-}
 
 // Returns a field of a JSON object, and throws if it does not fit. The library's own conversion
 // wraps -1 around, and is undefined for 1e99.

@@ -4,7 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "discovery/text.hpp"
+#include "base/text.hpp"
 #include "discovery/types.hpp"
 
 namespace fluxpg::discovery {
@@ -15,9 +15,8 @@ constexpr std::string_view kSeparators[] = {
     ",",  ";",        "\"",           "'",           "[", "]", "“", "”", "‘", "’",
     "，", "\xC2\xA0", "\xE2\x80\x8B", "\xEF\xBB\xBF"};
 
-std::vector<std::string> typed_entries(std::string text) {
-  for (char& c : text)
-    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+std::vector<std::string> typed_entries(const std::string& typed) {
+  std::string text = lower_case(typed);
   for (const std::string_view separator : kSeparators) {
     for (std::size_t at = text.find(separator); at != std::string::npos;
          at = text.find(separator, at))
@@ -73,7 +72,7 @@ Expected<std::vector<std::string>, std::string> parse_nodes(const std::string& t
   std::set<std::string> seen;
   for (const std::string& entry : entries) {
     // A password's line may have slipped in.
-    const std::string shown = printable(entry.substr(0, entry.find('=')), 80);
+    const std::string shown = printable_ascii(cut_at(entry, '=').first.substr(0, 80));
     if (const std::string fault = fault_of_entry(entry); !fault.empty())
       return unexpected(shown + " " + fault);
     if (!seen.insert(entry.ends_with('.') ? entry : entry + ".").second)

@@ -1,13 +1,13 @@
 #include "discovery/own_address.hpp"
 
-#include "discovery/text.hpp"
+#include "base/text.hpp"
 #include "discovery/types.hpp"
 
 namespace fluxpg::discovery {
 namespace {
 
 std::string not_an_address(const std::string& setting, const std::string& value) {
-  return setting + " is \"" + printable(value, 80) +
+  return setting + " is \"" + printable_ascii(value.substr(0, 80)) +
          "\"; it must be an IPv4 address of a host, such as 203.0.113.7.";
 }
 
@@ -28,7 +28,7 @@ Expected<OwnAddress, std::string> own_address(const AddressSources& sources) {
     if (env && env->address == address)
       return OwnAddress{address, "Reported by the Flux host and by FLUX_NODE_HOST_IP."};
     return OwnAddress{address, "Reported by the Flux host; FLUX_NODE_HOST_IP is outdated (" +
-                                   printable(sources.flux_env, 80) + ")."};
+                                   printable_ascii(sources.flux_env.substr(0, 80)) + ")."};
   }
   const std::string silence = sources.hostinfo ? "hostinfo failed: " + sources.hostinfo->error()
                                                : "hostinfo was not asked yet";

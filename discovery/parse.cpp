@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "base/text.hpp"
 #include "discovery/document.hpp"
-#include "discovery/text.hpp"
 
 namespace fluxpg::discovery {
 namespace {
@@ -15,6 +15,10 @@ constexpr std::size_t kMaxQuote = 80;     // bytes of an answer that are quoted 
 
 Bad bad(Fault fault, std::string detail) {
   return Bad{"", fault, std::move(detail)};
+}
+
+std::string quote_of(std::string_view text) {
+  return printable_ascii(text.substr(0, kMaxQuote));
 }
 
 using Data = Document::Data;
@@ -42,17 +46,16 @@ Expected<Document, Bad> envelope(int http_status, std::string_view body,
                                              std::to_string(kMaxDepth) + " levels"));
   }
   if (!document)
-    return unexpected(bad(Fault::kNotJson, "the answer is not complete JSON: \"" +
-                                               printable(body, kMaxQuote) + "\""));
+    return unexpected(
+        bad(Fault::kNotJson, "the answer is not complete JSON: \"" + quote_of(body) + "\""));
   if (!document->is_object)
     return unexpected(bad(Fault::kShape, "the answer is JSON, but not an object"));
   if (document->repeats)
     return unexpected(bad(Fault::kShape, "a field appears twice"));
   if (document->status == "error") {
-    return unexpected(
-        bad(Fault::kStatusError,
-            "the API reports an error: " +
-                printable(document->fields.message.value_or("no message"), kMaxQuote)));
+    return unexpected(bad(
+        Fault::kStatusError,
+        "the API reports an error: " + quote_of(document->fields.message.value_or("no message"))));
   }
   if (document->status != "success")
     return unexpected(bad(Fault::kShape, "\"status\" is neither \"success\" nor \"error\""));
@@ -64,15 +67,15 @@ Expected<Document, Bad> envelope(int http_status, std::string_view body,
 Expected<Row, Bad> row(std::string_view app, const Fields& fields) {
   if (!fields.name)
     return unexpected(bad(Fault::kBadRow, "a row has no name"));
-  if (!equal_ignoring_case(*fields.name, app)) {
-    return unexpected(bad(Fault::kForeignApp, "a row belongs to the app \"" +
-                                                  printable(*fields.name, kMaxQuote) + "\""));
+  if (lower_case(*fields.name) != lower_case(app)) {
+    return unexpected(
+        bad(Fault::kForeignApp, "a row belongs to the app \"" + quote_of(*fields.name) + "\""));
   }
   if (!fields.ip)
     return unexpected(bad(Fault::kBadRow, "a row has no ip"));
   auto result = row_from_ip(*fields.ip);
   if (!result)
-    return unexpected(bad(Fault::kBadRow, "the ip \"" + printable(*fields.ip, kMaxQuote) +
+    return unexpected(bad(Fault::kBadRow, "the ip \"" + quote_of(*fields.ip) +
                                               "\" is not IPv4 or IPv4:PORT of a host"));
   result->running_since = date_from_text(fields.running_since.value_or(""));
   return *result;
@@ -154,7 +157,7 @@ std::optional<WallPoint> date_from_text(std::string_view text) {
 
 Answer parse_locations(std::string_view app, const std::string& backend, int http_status,
                        std::string_view body, const ParseLimits& limits) {
-  const std::string name = printable(backend, kMaxBackend);
+  const std::string name = printable_ascii(backend.substr(0, kMaxBackend));
   auto result = locations(app, http_status, body, limits);
   if (!result) {
     result.error().backend = name;
@@ -167,7 +170,7 @@ Answer parse_locations(std::string_view app, const std::string& backend, int htt
 Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::string& backend,
                                              int http_status, std::string_view body) {
   const auto fail = [&](Bad what) {
-    what.backend = printable(backend, kMaxBackend);
+    what.backend = printable_ascii(backend.substr(0, kMaxBackend));
     return unexpected(std::move(what));
   };
   const auto document = envelope(http_status, body, ParseLimits{});
@@ -176,9 +179,9 @@ Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::st
   const Fields& fields = document->fields;
   if (!fields.name)
     return fail(bad(Fault::kShape, "the specification has no name"));
-  if (!equal_ignoring_case(*fields.name, app)) {
-    return fail(bad(Fault::kForeignApp, "the specification belongs to the app \"" +
-                                            printable(*fields.name, kMaxQuote) + "\""));
+  if (lower_case(*fields.name) != lower_case(app)) {
+    return fail(bad(Fault::kForeignApp,
+                    "the specification belongs to the app \"" + quote_of(*fields.name) + "\""));
   }
   if (!fields.instances)
     return fail(bad(Fault::kShape, "\"instances\" is not a number"));
@@ -198,8 +201,7 @@ Expected<std::string, std::string> parse_hostinfo(int http_status, std::string_v
     return unexpected(std::string("hostinfo has no ip"));
   const auto found = row_from_ip(*ip);
   if (!found)
-    return unexpected("hostinfo's ip \"" + printable(*ip, kMaxQuote) +
-                      "\" is not IPv4 or IPv4:PORT of a host");
+    return unexpected("hostinfo's ip \"" + quote_of(*ip) + "\" is not IPv4 or IPv4:PORT of a host");
   return found->address;
 }
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/http/url.hpp"
+
 namespace fluxpg::discovery {
 namespace {
 
@@ -24,22 +26,6 @@ Bad fault_of(const http::Error& error, const std::string& base_url) {
 std::string backend_of(const http::Response& response, const std::string& base_url) {
   const auto header = response.headers.find("fluxnode");
   return header == response.headers.end() || header->second.empty() ? base_url : header->second;
-}
-
-std::string percent_encoded(const std::string& text) {
-  static constexpr char kDigits[] = "0123456789ABCDEF";
-  std::string result;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '_' || c == '.' || c == '~';
-    if (plain) {
-      result += c;
-    } else {
-      const auto byte = static_cast<std::uint8_t>(c);
-      result += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-  }
-  return result;
 }
 
 std::string routes_of_apps(std::string base_url) {
@@ -75,11 +61,11 @@ Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std:
 
 std::string question_url(const std::string& base_url, const std::string& route,
                          const std::string& app) {
-  return routes_of_apps(base_url) + route + "/" + percent_encoded(app);
+  return routes_of_apps(base_url) + route + "/" + http::percent_encoded(app);
 }
 
 std::string history_url(const std::string& base_url, const std::string& app) {
-  return routes_of_apps(base_url) + "permanentmessages?appname=" + percent_encoded(app);
+  return routes_of_apps(base_url) + "permanentmessages?appname=" + http::percent_encoded(app);
 }
 
 Poll::Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer,

@@ -5,6 +5,7 @@
 
 #include "base/base64.hpp"
 #include "base/search.hpp"
+#include "base/text.hpp"
 #include "etcdctl-adapter/codec.hpp"
 
 namespace fluxpg::etcd {
@@ -18,10 +19,7 @@ struct Malformed {
 };
 
 std::string excerpt(std::string_view text) {
-  std::string result;
-  for (const char c : text.substr(0, 80))
-    result += c >= ' ' && c <= '~' ? c : '?';
-  return text.size() > 80 ? result + "…" : result;
+  return printable_ascii(text.substr(0, 80)) + (text.size() > 80 ? "…" : "");
 }
 
 // Describes a value for an error message. Lists and objects are not printed, because deep nesting

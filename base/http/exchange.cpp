@@ -6,6 +6,7 @@
 
 #include "base/check.hpp"
 #include "base/endpoint.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::http {
 namespace {
@@ -21,24 +22,12 @@ struct curl_slist* append(struct curl_slist* list, const std::string& text) {
   return longer;
 }
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return result;
-}
-
 std::string_view trim(std::string_view text) {
   constexpr std::string_view kSpace = " \t\r\n";
   const std::size_t first = text.find_first_not_of(kSpace);
   if (first == std::string_view::npos)
     return {};
   return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
-}
-
-bool has_control(std::string_view text) {
-  return std::any_of(text.begin(), text.end(),
-                     [](char c) { return (c >= 0 && c < ' ' && c != '\t') || c == 127; });
 }
 
 bool is_tls_failure(CURLcode code) {
@@ -144,7 +133,7 @@ void Exchange::set_body() {
   bool typed = false;
   for (const auto& header : request_.headers) {
     headers_ = append(headers_, header);
-    typed = typed || lower(header).starts_with("content-type:");
+    typed = typed || lower_case(header).starts_with("content-type:");
   }
   // Otherwise libcurl declares every body a web form.
   if (!typed)
@@ -193,7 +182,8 @@ std::size_t Exchange::on_header(char* data, std::size_t size, std::size_t count,
     exchange.response_.headers.clear();  // drop the headers of an interim answer (1xx)
     exchange.headers_complete_ = false;
   } else if (const std::size_t colon = line.find(':'); colon != std::string_view::npos) {
-    exchange.response_.headers[lower(trim(line.substr(0, colon)))] = trim(line.substr(colon + 1));
+    exchange.response_.headers[lower_case(trim(line.substr(0, colon)))] =
+        trim(line.substr(colon + 1));
   } else if (trim(line).empty()) {
     exchange.headers_complete_ = true;
   }

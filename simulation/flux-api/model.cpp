@@ -7,6 +7,7 @@
 
 #include "base/check.hpp"
 #include "base/ids.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::flux_api {
 namespace {

@@ -5,6 +5,8 @@
 #include <initializer_list>
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
+
 namespace fluxpg::flux_api {
 namespace {
 
@@ -197,13 +199,6 @@ std::string_view to_text(Mode mode) {
       return "redirect";
   }
   return "unknown";
-}
-
-std::string lower_case(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return result;
 }
 
 std::string json_text(std::string_view text) {

@@ -59,7 +59,6 @@ struct Limits {
 Expected<Apps, std::string> read_state(std::string_view json);
 Expected<FaultOrder, std::string> read_fault(std::string_view json, std::size_t backends);
 
-std::string lower_case(std::string_view text);
 std::string json_text(std::string_view text);  // quoted and escaped
 
 }  // namespace fluxpg::flux_api

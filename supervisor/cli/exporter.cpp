@@ -1,11 +1,13 @@
 #include "supervisor/cli/exporter.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <cstdlib>
 #include <map>
 #include <sstream>
 
 #include "base/http/server.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/terminal.hpp"
 
 namespace fluxpg::cli {
@@ -20,9 +22,9 @@ bool has_metrics(const NodeAnswer& answer) {
 }
 
 std::string as_label_value(const std::string& text) {
-  std::string result;
-  for (const char c : text)
-    result += c == '"' || c == '\\' || c < ' ' || c > '~' ? '?' : c;
+  std::string result = printable_ascii(text);
+  std::ranges::replace(result, '"', '?');
+  std::ranges::replace(result, '\\', '?');
   return result;
 }
 

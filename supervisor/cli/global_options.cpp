@@ -8,7 +8,7 @@ namespace {
 
 using OptionNames = std::set<std::string>;
 
-OptionNames joined(OptionNames some, const OptionNames& more) {
+OptionNames union_of(OptionNames some, const OptionNames& more) {
   some.insert(more.begin(), more.end());
   return some;
 }
@@ -19,9 +19,9 @@ OptionNames options_of_target() {
 
 OptionNames honoured_by(const std::string& verb) {
   const OptionNames target = options_of_target();
-  const OptionNames of_question = joined(target, {"--json"});
-  const OptionNames of_change = joined(target, {"--yes"});
-  const OptionNames of_reported_change = joined(of_change, {"--json"});
+  const OptionNames of_question = union_of(target, {"--json"});
+  const OptionNames of_change = union_of(target, {"--yes"});
+  const OptionNames of_reported_change = union_of(of_change, {"--json"});
   const std::map<std::string, OptionNames> verbs{
       {"status", of_question},
       {"members", of_question},
@@ -57,7 +57,7 @@ OptionNames honoured_by(const std::string& verb) {
 
 // The other program would take these for its own, or overlook them.
 OptionNames global_options_among(const std::vector<std::string>& words) {
-  const OptionNames known = joined(options_of_target(), {"--yes", "--json", "--all"});
+  const OptionNames known = union_of(options_of_target(), {"--yes", "--json", "--all"});
   OptionNames found;
   for (const std::string& word : words) {
     const std::string name = word.substr(0, word.find('='));

@@ -7,11 +7,11 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "base/text.hpp"
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/terminal.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::cli {
@@ -25,7 +25,7 @@ constexpr std::size_t kLongestPrintedLine = 1 << 20;
 constexpr std::size_t kProgramColumn = 13;
 
 std::string program_called(const std::string& typed) {
-  const std::string name = daemon::spelling::lower(typed);
+  const std::string name = lower_case(typed);
   if (name == "updater")
     return "fluxpgd";
   if (name == "pool")
@@ -76,8 +76,8 @@ int show_logs(const LogsRequest& request) {
       logs.emplace_back(program, FLUXPG_LOGS, data_dir);
   }
   if (logs.empty())
-    return fail({kExitUsage, "`logs` knows these programs: " +
-                                 daemon::spelling::joined(logging_programs(), ", ") + "."});
+    return fail(
+        {kExitUsage, "`logs` knows these programs: " + joined(logging_programs(), ", ") + "."});
   if (::access(FLUXPG_LOGS "/supervisord.log", R_OK) != 0)
     return fail(
         {kExitUnreachable,

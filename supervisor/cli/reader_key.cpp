@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "base/text.hpp"
 #include "supervisor/cli/terminal.hpp"
 
 namespace fluxpg::cli {
@@ -33,10 +34,10 @@ int print_reader_key(const std::string& app) {
   if (keys->front().reader_secret.empty())
     return fail(
         {kExitUsage, "The reader key comes from CLUSTER_SECRET, not from CLUSTER_READER_KEY."});
-  std::string text;
+  std::vector<std::string> texts;
   for (const net::CurveKeys& each : *keys)
-    text += (text.empty() ? "" : ",") + net::reader_key(each);
-  print(stdout, text);
+    texts.push_back(net::reader_key(each));
+  print(stdout, joined(texts, ","));
   return 0;
 }
 

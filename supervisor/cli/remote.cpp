@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "base/ids.hpp"
+#include "base/text.hpp"
 #include "discovery/node_list.hpp"
 #include "discovery/poll.hpp"
 #include "gossip/core/member.hpp"
@@ -29,14 +30,6 @@ std::string variable(const char* name) {
 std::string app_in_variables() {
   const std::string app = variable("APP_NAME");
   return app.empty() ? variable("FLUX_APP_NAME") : app;
-}
-
-std::vector<std::string> split(const std::string& text) {
-  std::vector<std::string> parts;
-  std::istringstream stream(text);
-  for (std::string part; std::getline(stream, part, ',');)
-    parts.push_back(part);
-  return parts;
 }
 
 std::vector<Endpoint> ipv4_of(const std::string& host, std::uint16_t port) {
@@ -81,7 +74,7 @@ Expected<std::vector<Endpoint>, Failure> daemons_in_nodes(const std::string& nod
 }
 
 Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app) {
-  if (auto secrets = split(variable("CLUSTER_SECRET")); !secrets.empty())
+  if (auto secrets = words_of(variable("CLUSTER_SECRET"), ","); !secrets.empty())
     return secrets;
   if (const std::string password = variable("POSTGRES_REPLICATION_PASSWORD"); !password.empty())
     return secrets_of_password(password);
@@ -99,7 +92,7 @@ Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app)
   if (const std::string fault = credential_fault(); !fault.empty())
     return unexpected(Failure{kExitUsage, fault});
   std::vector<net::CurveKeys> keys;
-  for (const std::string& text : split(variable("CLUSTER_READER_KEY"))) {
+  for (const std::string& text : words_of(variable("CLUSTER_READER_KEY"), ",")) {
     const auto reader = net::keys_of_reader(text);
     if (!reader)
       return unexpected(
@@ -131,7 +124,7 @@ void shorten_name_lookups() {
 }
 
 std::string flux_api_url() {
-  const auto urls = split(variable("FLUX_API_URL"));
+  const auto urls = words_of(variable("FLUX_API_URL"), ",");
   return urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front();
 }
 

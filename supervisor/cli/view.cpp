@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/search.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::cli {
 
@@ -99,10 +100,7 @@ Common common(const View& view) {
 
 template <class Names>
 std::string list(const Names& names) {
-  std::string result;
-  for (const std::string& name : names)
-    result += (result.empty() ? "" : ", ") + name;
-  return result;
+  return joined({names.begin(), names.end()}, ", ");
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ ARROWS = {
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/config/render": ["supervisor/core/record"],
     "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],
-    "supervisor/daemon/config": [*FACTS, "supervisor/core/interface", "supervisor/daemon/os/files.hpp"],
+    "supervisor/daemon/config": [*FACTS, "supervisor/core/interface", "supervisor/daemon/os/files.hpp", "base/http/url.hpp"],
     "supervisor/daemon/runtime": [*DAEMON_BASE, *AGENT, *DAEMON, "gossip/wire", "discovery", "etcdctl-adapter"],
     "supervisor/cli": [*(f"supervisor/daemon/status/{name}.hpp"
                          for name in ("status_protocol", "status_messages", "event", "timeline", "round_trips")),
@@ -62,6 +62,7 @@ ARROWS = {
                        "supervisor/daemon/status/report/text.hpp",
                        *(f"supervisor/daemon/os/{name}.hpp" for name in ("files", "json", "log_tail"))],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
+    "simulation/flux-api": ["base/http"],
     "simulation/harness/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/harness/containers"],
 }

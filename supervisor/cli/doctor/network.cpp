@@ -3,13 +3,13 @@
 #include <future>
 #include <set>
 
+#include "base/text.hpp"
 #include "discovery/own_address.hpp"
 #include "discovery/poll.hpp"
 #include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/peers.hpp"
 #include "supervisor/cli/remote.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
@@ -68,7 +68,7 @@ std::string find_own_address(const daemon::Settings& settings, const Tell& tell)
 
 Addresses addresses_in_nodes(const daemon::Settings& settings, const Tell& tell) {
   std::map<std::string, std::future<Expected<std::vector<Endpoint>, cli::Failure>>> lookups;
-  for (const std::string& entry : daemon::spelling::words(settings.nodes, ","))
+  for (const std::string& entry : words_of(settings.nodes, ","))
     lookups[entry] = std::async([entry] { return cli::find_host(entry); });
   Addresses found;
   for (auto& [entry, lookup] : lookups) {
@@ -82,8 +82,7 @@ Addresses addresses_in_nodes(const daemon::Settings& settings, const Tell& tell)
         found.insert(each.address);
     }
   }
-  tell({Check::kList, Outcome::kOk,
-        "NODES has " + daemon::spelling::joined({found.begin(), found.end()}, ", ")});
+  tell({Check::kList, Outcome::kOk, "NODES has " + joined({found.begin(), found.end()}, ", ")});
   return found;
 }
 
@@ -132,7 +131,7 @@ Addresses addresses_on_flux(const daemon::Settings& settings,
     tell({Check::kList, one_works ? Outcome::kWarning : Outcome::kFailed, fault.cause, fault.cure});
   if (one_works)
     tell({Check::kList, Outcome::kOk,
-          "The Flux API lists " + daemon::spelling::joined({found.begin(), found.end()}, ", ")});
+          "The Flux API lists " + joined({found.begin(), found.end()}, ", ")});
   for (const daemon::Advice& advice : daemon::advice_on_specification(settings, specification))
     tell(failure(Check::kPorts, advice));
   return found;

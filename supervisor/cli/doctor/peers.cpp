@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "base/tcp_probe.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
@@ -116,7 +116,7 @@ void judge_ports(const daemon::Settings& settings, const std::string& address,
     std::vector<std::string> numbers;
     for (const daemon::PublishedPort& port : daemon::kPublishedPorts)
       numbers.push_back(std::to_string(settings.host_ports.*port.field));
-    const std::string ports = daemon::spelling::joined(numbers, ", ");
+    const std::string ports = joined(numbers, ", ");
     if (of_gossip == PortState::kSilent) {
       return tell({Check::kPorts, Outcome::kFailed,
                    address + " does not answer at any of the ports " + ports,
@@ -145,7 +145,7 @@ void judge_ports(const daemon::Settings& settings, const std::string& address,
   if (open.empty())
     return;
   tell({Check::kPorts, Outcome::kOk,
-        address + " is reached at " + daemon::spelling::joined(open, ", ") +
+        address + " is reached at " + joined(open, ", ") +
             (lacks_etcd ? ". It runs no etcd at present" : "")});
 }
 
@@ -163,8 +163,7 @@ void judge_secrets(const daemon::Settings& settings, const std::map<std::string,
     }
   }
   if (!accepting.empty())
-    tell({Check::kSecret, Outcome::kOk,
-          "It is accepted by " + daemon::spelling::joined(accepting, ", ")});
+    tell({Check::kSecret, Outcome::kOk, "It is accepted by " + joined(accepting, ", ")});
 }
 
 }  // namespace
@@ -207,7 +206,7 @@ void check_peers(daemon::Settings settings, const std::vector<std::string>& addr
     finding.outcome == Outcome::kOk ? agreeing.push_back(address) : tell(finding);
   }
   if (!agreeing.empty())
-    tell(judge_clock(daemon::spelling::joined(agreeing, ", "), {}));
+    tell(judge_clock(joined(agreeing, ", "), {}));
 }
 
 }  // namespace fluxpg::doctor

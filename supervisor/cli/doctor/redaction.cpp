@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/http/url.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/json.hpp"
@@ -20,7 +21,7 @@ constexpr std::size_t kLongestOwnWords = 200;
 constexpr const char* kBetweenParts = " \t\r\n:/@?&=,;#'\"\\";
 
 bool is_among(const std::string& word, const char* words) {
-  return std::ranges::count(daemon::spelling::words(words, " "), word) != 0;
+  return std::ranges::count(words_of(words, " "), word) != 0;
 }
 
 // Such as "password" or "postgres".
@@ -38,7 +39,7 @@ bool is_of_image(const std::string& name) {
 
 // The first word that is a severity, in any of the programs' spellings.
 std::string severity_in(const std::string& line) {
-  for (const std::string& word : daemon::spelling::words(line.substr(0, 400), " :[]")) {
+  for (const std::string& word : words_of(line.substr(0, 400), " :[]")) {
     if (is_among(word,
                  "DEBUG INFO NOTICE LOG WARN WARNING ERRO ERROR FATAL PANIC ALERT CRIT CRITICAL "
                  "DETAIL HINT CONTEXT STATEMENT QUERY"))
@@ -87,7 +88,7 @@ SecretFilter::SecretFilter(const daemon::Variables& variables, bool are_valid,
   std::string shown;
   for (const auto& [name, value] : variables) {
     if (are_valid && is_harmless_variable(name)) {
-      shown += daemon::spelling::lower(value) + "\n";
+      shown += lower_case(value) + "\n";
     } else if (!is_of_image(name)) {
       add(value);
     }
@@ -107,17 +108,17 @@ void SecretFilter::add(const std::string& value) {
   // A URL is split before and after its decoding, because a password in it may have an encoded
   // separator.
   std::vector<std::string> parts =
-      daemon::spelling::words(value + " " + http::percent_decoded(value), kBetweenParts);
+      words_of(value + " " + http::percent_decoded(value), kBetweenParts);
   std::erase_if(parts, [](const std::string& part) { return part.size() < kShortestPart; });
   parts.push_back(value);
   for (const std::string& part : parts) {
     for (const std::string& form : {part, http::percent_decoded(part), http::percent_encoded(part)})
-      secrets_.push_back(daemon::spelling::lower(form));
+      secrets_.push_back(lower_case(form));
   }
 }
 
 std::string SecretFilter::operator()(std::string text) const {
-  std::string lower = daemon::spelling::lower(text);
+  std::string lower = lower_case(text);
   for (const std::string& secret : secrets_) {
     for (std::size_t at = lower.find(secret); at != std::string::npos;
          at = lower.find(secret, at + 3)) {
@@ -135,7 +136,7 @@ std::string outline_of_postgres_line(const std::string& line) {
   // The code follows the date, the time, the zone and the process in our log_line_prefix. In
   // another one, a name may stand there.
   constexpr std::size_t kProcess = 3, kCode = 4;
-  const std::vector<std::string> words = daemon::spelling::words(line.substr(0, 100), " ");
+  const std::vector<std::string> words = words_of(line.substr(0, 100), " ");
   const auto is_code = [](const std::string& word) {
     return word.size() == 5 &&
            word.find_first_not_of("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos &&

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "base/version.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/machine.hpp"
@@ -12,7 +13,6 @@
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/remote.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
@@ -34,7 +34,7 @@ void keep_last(std::vector<std::string>& lines, std::size_t count) {
 // Such as "health=healthy voters=3".
 std::string fields_of(const nlohmann::json& object, const char* names) {
   std::string text;
-  for (const std::string& name : daemon::spelling::words(names, " ")) {
+  for (const std::string& name : words_of(names, " ")) {
     const nlohmann::json value =
         object.is_object() ? object.value(name, nlohmann::json()) : nlohmann::json();
     if (value.is_primitive() && !value.is_null())
@@ -52,7 +52,7 @@ Section versions() {
       "for server in /usr/lib/postgresql/*/bin/postgres; do $server --version; done; pgbouncer "
       "--version | head -n 1;"
       "dpkg-query -W -f '${Package} ${Version}\\n' patroni etcd-server haproxy pgbackrest");
-  Section section{"Versions", daemon::spelling::words(output.text, "\n")};
+  Section section{"Versions", words_of(output.text, "\n")};
   section.lines.insert(section.lines.begin(), std::string("fluxpg ") + version());
   return section;
 }

@@ -8,6 +8,7 @@
 
 #include "base/check.hpp"
 #include "base/day.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
@@ -95,7 +96,7 @@ Expected<Deployment, std::string> make_deployment(daemon::Variables defaults,
       return unexpected(name +
                         " cannot be set with --set, because all nodes get the same variables.");
     const std::string value = assignment.substr(name.size() + 1);
-    if (!daemon::spelling::is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
+    if (!is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
       return unexpected(name + " must be one line of text in UTF-8.");
     variables[name] = value;
     if (value.empty())

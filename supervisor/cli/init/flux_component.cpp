@@ -3,10 +3,10 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/init/successor.hpp"
 #include "supervisor/daemon/config/advice.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::embedded {
 extern const std::string_view kFluxComponent;
@@ -49,7 +49,7 @@ std::string misread_image(const std::string& image) {
     return "Flux needs a dot in the registry's name in --image.";
   const std::string name = image.substr(has_registry ? slash + 1 : 0);
   const std::string path = name.substr(0, name.find(':'));
-  if (path != daemon::spelling::lower(path))
+  if (path != lower_case(path))
     return "Flux misreads capital letters in the path of --image: use lower case.";
   if (std::ranges::count(path, '/') >= kDeepestImage)
     return "Flux allows " + std::to_string(kDeepestImage) + " parts in the path of --image.";

@@ -9,9 +9,9 @@
 #include <tuple>
 
 #include "base/endpoint.hpp"
+#include "base/text.hpp"
 #include "base/version.hpp"
 #include "supervisor/cli/init/deployment.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::embedded {
 extern const std::string_view kHostCompose;
@@ -66,11 +66,7 @@ Expected<void, std::string> write_new(const std::filesystem::path& path, std::st
 }  // namespace
 
 Expected<Output, std::string> env_file(const Request& request) {
-  std::string nodes;
-  for (const std::string& argument : request.nodes) {
-    for (const std::string& node : daemon::spelling::words(argument, ", \t\r\n"))
-      nodes += (nodes.empty() ? "" : ",") + node;
-  }
+  const std::string nodes = joined(words_of(joined(request.nodes, ","), ", \t\r\n"), ",");
   if (nodes.empty())
     return unexpected(
         std::string("init needs --nodes with the names or addresses of your hosts, or --flux."));

@@ -4,7 +4,7 @@
 
 #include <cstdio>
 
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 
 namespace fluxpg::init {
@@ -12,7 +12,7 @@ namespace fluxpg::init {
 namespace {
 
 int refuse(int exit, const std::string& sentence) {
-  std::fprintf(stderr, "%s\n", as_one_line(sentence).c_str());
+  std::fprintf(stderr, "%s\n", printable(sentence).c_str());
   return exit;
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/http/url.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::init {
@@ -14,29 +15,22 @@ using OldServerNames = std::vector<std::string>;  // in lower case
 
 // `places` is HOST or HOST:PORT, or several with commas between them.
 bool leads_to_old_server(const std::string& places, const OldServerNames& names) {
-  return std::ranges::any_of(
-      daemon::spelling::words(daemon::spelling::lower(places), ","), [&](const std::string& place) {
-        return std::ranges::count(names, place.substr(0, place.find(':'))) != 0;
-      });
-}
-
-// The part before the first separator, and the part after it.
-std::pair<std::string, std::string> cut_url_at(const std::string& text, char separator) {
-  const std::size_t at = text.find(separator);
-  return {text.substr(0, at), at == std::string::npos ? "" : text.substr(at + 1)};
+  return std::ranges::any_of(words_of(lower_case(places), ","), [&](const std::string& place) {
+    return std::ranges::count(names, place.substr(0, place.find(':'))) != 0;
+  });
 }
 
 // `address` is HOSTS/DATABASE?PARAMETERS. As in libpq, a parameter wins over the other parts.
 OldLogin login_of_url_parts(const std::string& credentials, const std::string& address) {
-  const auto [location, query] = cut_url_at(address, '?');
-  const auto [place, database] = cut_url_at(location, '/');
-  const auto [user, password] = cut_url_at(credentials, ':');
-  OldLogin login{"", daemon::spelling::lower(place), http::percent_decoded(database),
+  const auto [location, query] = cut_at(address, '?');
+  const auto [place, database] = cut_at(location, '/');
+  const auto [user, password] = cut_at(credentials, ':');
+  OldLogin login{"", lower_case(place), http::percent_decoded(database),
                  http::percent_decoded(user), http::percent_decoded(password)};
-  for (const std::string& parameter : daemon::spelling::words(query, "&")) {
-    const auto [name, value] = cut_url_at(parameter, '=');
+  for (const std::string& parameter : words_of(query, "&")) {
+    const auto [name, value] = cut_at(parameter, '=');
     if (name == "host")
-      login.place = daemon::spelling::lower(http::percent_decoded(value));
+      login.place = lower_case(http::percent_decoded(value));
     if (name == "dbname")
       login.database = http::percent_decoded(value);
     if (name == "user")
@@ -53,7 +47,7 @@ std::optional<OldLogin> old_login_in_url(const std::string& value, const OldServ
   const std::size_t end_of_scheme = url.find("://");
   if (end_of_scheme == std::string::npos)
     return std::nullopt;
-  const std::string scheme = daemon::spelling::lower(url.substr(0, end_of_scheme));
+  const std::string scheme = lower_case(url.substr(0, end_of_scheme));
   const bool is_postgres = scheme.find("postg") != std::string::npos || scheme == "pgsql" ||
                            scheme == "psql" || scheme == "ecto";
   if (!is_postgres)
@@ -78,10 +72,10 @@ std::optional<OldLogin> old_login_in_url(const std::string& value, const OldServ
 // The variables whose names are the prefix and one of the endings, in any letter case.
 daemon::Variables members_of_group(const OldComponent& client, const std::string& prefix,
                                    const char* endings) {
-  const auto known = daemon::spelling::words(endings, " ");
+  const auto known = words_of(endings, " ");
   daemon::Variables found;
   for (const auto& [name, value] : client.variables) {
-    const std::string lower = daemon::spelling::lower(name);
+    const std::string lower = lower_case(name);
     const bool is_member =
         lower.starts_with(prefix) && std::ranges::count(known, lower.substr(prefix.size())) != 0;
     if (is_member && !value.empty())
@@ -94,8 +88,8 @@ daemon::Variables members_of_group(const OldComponent& client, const std::string
 // them shows.
 std::vector<OldLogin> old_logins_in_group(const OldComponent& client,
                                           const std::string& host_variable) {
-  const std::string lower = daemon::spelling::lower(host_variable);
-  const auto endings = daemon::spelling::words("host hostname server addr address", " ");
+  const std::string lower = lower_case(host_variable);
+  const auto endings = words_of("host hostname server addr address", " ");
   const auto ending =
       std::ranges::find_if(endings, [&](const std::string& each) { return lower.ends_with(each); });
   if (ending == endings.end())
@@ -105,8 +99,7 @@ std::vector<OldLogin> old_logins_in_group(const OldComponent& client,
     const auto found = members_of_group(client, prefix, of);
     return found.empty() ? std::string() : found.begin()->second;
   };
-  OldLogin login{host_variable,
-                 daemon::spelling::lower(daemon::spelling::unquoted(client.value(host_variable))),
+  OldLogin login{host_variable, lower_case(daemon::spelling::unquoted(client.value(host_variable))),
                  "", first("user username"), first("password pass passwd pwd")};
   if (const std::string port = first("port"); !port.empty())
     login.place += ":" + port;
@@ -151,7 +144,7 @@ std::vector<OldLogin> find_old_logins(const OldApp& app, const std::vector<std::
   names.push_back(app.server.name);
   for (const char* prefix : {"flux", "zel"})
     names.push_back(prefix + app.server.name + "_" + app.name);  // the name of its container
-  std::ranges::transform(names, names.begin(), daemon::spelling::lower);
+  std::ranges::transform(names, names.begin(), lower_case);
   std::vector<OldLogin> logins;
   for (const OldComponent& client : app.clients) {
     for (OldLogin& login : old_logins_of_client(client, names)) {

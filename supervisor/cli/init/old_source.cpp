@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/endpoint.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
@@ -42,8 +43,7 @@ Expected<std::string, std::string> port_of_old_server(const OldComponent& server
 Expected<std::vector<std::string>, std::string> hosts_of_old_app(const Request& request,
                                                                  const std::string& published) {
   std::vector<std::string> hosts;
-  for (const std::string& each :
-       daemon::spelling::words(daemon::spelling::joined(request.old_hosts, ","), ", \t\r\n")) {
+  for (const std::string& each : words_of(joined(request.old_hosts, ","), ", \t\r\n")) {
     const std::string host = each.substr(0, each.find(':'));
     const std::string port = each.substr(host.size());
     const bool is_of_api = port.size() == 6 && port.starts_with(":161");
@@ -63,8 +63,7 @@ Expected<std::vector<std::string>, std::string> hosts_of_old_app(const Request& 
 
 std::string url_of_old_database(const OldSource& source, const std::vector<std::string>& hosts,
                                 const std::string& port, bool has_tls) {
-  const std::string places =
-      daemon::spelling::joined(hosts, (":" + port + ",").c_str()) + ":" + port;
+  const std::string places = joined(hosts, (":" + port + ",").c_str()) + ":" + port;
   return "postgresql://postgres:" +
          encoded_url_part(source.server.value("POSTGRES_SUPERUSER_PASSWORD")) + "@" + places + "/" +
          encoded_url_part(source.database) + "?target_session_attrs=primary" +
@@ -88,8 +87,7 @@ Expected<std::string, std::string> only_old_database(const OldComponent& server,
     std::vector<std::string> list;
     for (const auto& [database, origin] : named)
       list.push_back(shown_name(database, "DATABASE") + " in " + origin);
-    return unexpected("The application uses several databases (" +
-                      daemon::spelling::joined(list, ", ") +
+    return unexpected("The application uses several databases (" + joined(list, ", ") +
                       "), and an import moves one: choose it with --database NAME.");
   }
   const std::string made = server.value("POSTGRES_DB");

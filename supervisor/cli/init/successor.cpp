@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
@@ -15,8 +15,8 @@ namespace {
 std::string flaw_of_old_password(const OldSource& source, const std::string& password) {
   if (source.is_public)
     return "is public, as the old app has no Enterprise";
-  const bool is_plain = daemon::spelling::is_utf8(password) &&
-                        as_one_line(daemon::spelling::unquoted(password)) == password;
+  const bool is_plain = is_utf8(password) && !has_control(password) &&
+                        daemon::spelling::unquoted(password) == password;
   daemon::Settings trial;
   trial.patroni_manage = true;
   trial.superuser_password = password;
@@ -103,8 +103,8 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(
 std::string advice_for_successor(const OldSource& source, const daemon::Settings& settings) {
   std::vector<std::string> lines;
   const auto say = [&](const std::string& line) {
-    if (std::ranges::count(lines, as_one_line(line)) == 0)
-      lines.push_back(as_one_line(line));
+    if (std::ranges::count(lines, printable(line)) == 0)
+      lines.push_back(printable(line));
   };
   std::ranges::for_each(source.notes, say);
   // The old image's port works too, but only the pool's clients outlast a switchover.
@@ -118,13 +118,13 @@ std::string advice_for_successor(const OldSource& source, const daemon::Settings
     say(unknown);
   for (const OldLogin& login : source.logins) {
     say(login.user.empty() ? unknown : advice_on_old_password(source, login, settings));
-    if (login.place != daemon::spelling::lower(place))
+    if (login.place != lower_case(place))
       say(advice_on_place(login, source.server.name, port));
   }
   say("Applications connect to the database " +
       shown_name(settings.database.empty() ? source.database : settings.database, "DATABASE") +
       " at " + place + ".");
-  return daemon::spelling::joined(lines, "\n");
+  return joined(lines, "\n");
 }
 
 }  // namespace fluxpg::init

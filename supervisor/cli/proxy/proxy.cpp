@@ -9,12 +9,12 @@
 #include <thread>
 
 #include "base/http/server.hpp"
+#include "base/text.hpp"
 #include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/proxy/session.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/daemon/config/advice.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::proxy {
 
@@ -67,7 +67,7 @@ class Directory {
       return cli::find_daemons("", target_.app, gossip::Ports{}.gossip);
     std::vector<Endpoint> all;
     cli::Failure failure{cli::kExitUsage, "--connect needs a host."};
-    for (const std::string& host : daemon::spelling::words(target_.connect, ", ")) {
+    for (const std::string& host : words_of(target_.connect, ", ")) {
       const auto found = cli::find_host(host);
       if (!found)
         failure = found.error();

@@ -1,7 +1,6 @@
 #include "supervisor/cli/ui/site.hpp"
 
-#include <cctype>
-
+#include "base/text.hpp"
 #include "supervisor/cli/ui/page_files.hpp"
 
 namespace fluxpg::cli::ui {
@@ -45,8 +44,7 @@ bool is_loopback_host(std::string host) {
   const std::size_t last = host.find_last_not_of("0123456789");
   if (last != std::string::npos && host[last] == ':')
     host.resize(last);
-  for (char& c : host)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  host = lower_case(host);
   return host == "localhost" || host == "[::1]" || (is_ipv4(host) && host.starts_with("127."));
 }
 

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
 #include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::record {
@@ -76,9 +77,8 @@ bool is_on(const Json& json, const char* field) {
   const auto found = json.find(field);
   if (found == json.end() || found->is_structured())
     return false;
-  std::string word = found->is_string() ? found->get<std::string>() : as_text(*found);
-  for (char& c : word)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string word =
+      lower_case(found->is_string() ? found->get<std::string>() : as_text(*found));
   return word == "true" || word == "on" || word == "yes" || word == "1";
 }
 

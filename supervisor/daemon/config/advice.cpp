@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/text.hpp"
 #include "discovery/specification.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::daemon {
 
@@ -14,8 +14,7 @@ constexpr std::size_t kMostNamedRows = 5;
 
 std::string cure_of_app_name(const Settings& settings) {
   const char* of_flux = std::getenv("FLUX_APP_NAME");
-  if (of_flux != nullptr && *of_flux != '\0' &&
-      spelling::lower(of_flux) != spelling::lower(settings.app))
+  if (of_flux != nullptr && *of_flux != '\0' && lower_case(of_flux) != lower_case(settings.app))
     return "Flux calls this app " + std::string(of_flux) +
            ", so remove APP_NAME, or set it to that name";
   return "Set APP_NAME to the name of the app on Flux. If it is right, wait: Flux lists a new app "
@@ -67,8 +66,7 @@ std::optional<Advice> advice_on_list(const Settings& settings, const discovery::
   for (std::size_t i = 0; i < std::min(rows.size(), kMostNamedRows); ++i)
     listed.push_back(rows[i].address);
   const std::string cause = "The Flux API does not list this node's address " + address +
-                            " for the app " + settings.app + ", but " +
-                            spelling::joined(listed, ", ");
+                            " for the app " + settings.app + ", but " + joined(listed, ", ");
   if (settings.advertise_address.empty())
     return Advice{cause, cure_of_app_name(settings)};
   return Advice{

@@ -1,11 +1,11 @@
 #include "supervisor/daemon/config/backup_url.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/http/url.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon {
 
@@ -14,34 +14,23 @@ namespace {
 constexpr std::string_view kScheme = "s3://";
 constexpr const char* kForm = "s3://KEY:SECRET@ENDPOINT/BUCKET";
 
-// The text before the first `sign`, and the text after it.
-std::pair<std::string, std::string> cut_at(const std::string& text, char sign) {
-  const std::size_t at = text.find(sign);
-  return {text.substr(0, at), at == std::string::npos ? "" : text.substr(at + 1)};
-}
-
-std::optional<std::string> percent_decoded(const std::string& text) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    auto byte = static_cast<unsigned char>(text[i]);
-    if (byte == '%') {
-      const std::string digits = text.substr(i + 1, 2);
-      if (digits.size() != 2 ||
-          std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr != digits.data() + 2)
-        return std::nullopt;
-      i += 2;
-    }
-    if (byte < ' ')
+// A % that is no escape is refused, because a secret that has one is probably not encoded at all.
+std::optional<std::string> decoded_part(const std::string& text) {
+  for (std::size_t at = text.find('%'); at != std::string::npos; at = text.find('%', at + 1)) {
+    const std::string escape = text.substr(at, 3);
+    if (escape.size() < 3 || http::percent_decoded(escape).size() != 1)
       return std::nullopt;
-    result += static_cast<char>(byte);
   }
-  return spelling::is_utf8(result) ? std::optional(result) : std::nullopt;
+  std::string decoded = http::percent_decoded(text);
+  if (has_control(decoded) || !is_utf8(decoded))
+    return std::nullopt;
+  return decoded;
 }
 
 // Amazon, Backblaze, OVH and Wasabi name their endpoints s3.REGION.DOMAIN. Most other providers
 // accept Amazon's first region.
 std::string region_of(const std::string& endpoint) {
-  std::vector<std::string> labels = spelling::words(spelling::lower(endpoint), ".");
+  std::vector<std::string> labels = words_of(lower_case(endpoint), ".");
   std::erase(labels, "dualstack");  // Amazon's endpoints with IPv6
   return labels.size() >= 4 && labels[0] == "s3" ? labels[1] : "us-east-1";
 }
@@ -63,7 +52,7 @@ std::string in_clean_form(const std::string& name, const std::string& value) {
 // Empty if `option` cannot be the name of one.
 std::string variable_of(const std::string& option) {
   std::string name;
-  for (const char c : spelling::lower(option)) {
+  for (const char c : lower_case(option)) {
     const bool is_letter = c >= 'a' && c <= 'z';
     if (!is_letter && (c < '0' || c > '9') && c != '-' && c != '_')
       return "";
@@ -76,7 +65,7 @@ std::string variable_of(const std::string& option) {
 
 // The values are still percent-encoded.
 Expected<Variables, std::string> parts_of(const std::string& url) {
-  if (!spelling::lower(url).starts_with(kScheme))
+  if (!lower_case(url).starts_with(kScheme))
     return unexpected(std::string("BACKUP_URL must have the form ") + kForm + ".");
   const std::string rest = url.substr(kScheme.size());
   const std::size_t at = rest.rfind('@');  // a secret may contain / and @
@@ -92,10 +81,10 @@ Expected<Variables, std::string> parts_of(const std::string& url) {
       {"BACKUP_TYPE", "s3"}, {"BACKUP_S3_ENDPOINT", endpoint}, {"BACKUP_S3_BUCKET", bucket}};
   if (!key.empty())
     parts.insert({{"BACKUP_S3_KEY", key}, {"BACKUP_S3_KEY_SECRET", secret}});
-  path = spelling::joined(spelling::words(path, "/"), "/");
+  path = joined(words_of(path, "/"), "/");
   if (!path.empty())
     parts["BACKUP_PATH"] = "/" + path;
-  for (const std::string& assignment : spelling::words(query, "&")) {
+  for (const std::string& assignment : words_of(query, "&")) {
     const auto [option, value] = cut_at(assignment, '=');
     const std::string name = variable_of(option);
     if (name.empty() || value.empty() || !parts.emplace(name, value).second)
@@ -115,7 +104,7 @@ Expected<Variables, std::string> variables_of_backup_url(const std::string& url,
   if (beside.contains("BACKUP_PATH"))
     parts->erase("BACKUP_PATH");  // several messages advise to set it
   for (auto& [name, value] : *parts) {
-    const auto decoded = percent_decoded(value);
+    const auto decoded = decoded_part(value);
     if (!decoded)
       return unexpected(
           std::string("BACKUP_URL has a control character or a wrong %. Write a % as %25."));

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "discovery/node_list.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -136,7 +136,7 @@ std::string Reader::read_entry(const YAML::Node& key, const YAML::Node& value,
                                const std::string& prefix) {
   if (!key.IsScalar())
     return "A key that is not a word (" + at_line(key) + ") is not allowed.";
-  const std::string name = prefix + spelling::lower(spelling::trimmed(key.Scalar()));
+  const std::string name = prefix + lower_case(spelling::trimmed(key.Scalar()));
   const auto row =
       std::find_if(table().begin(), table().end(), [&](const Row& r) { return r.name == name; });
   if (row != table().end()) {
@@ -283,7 +283,7 @@ Expected<Loaded, std::string> load_settings(const std::string& file,
   if (error.empty())
     error = reader.check_and_complete();
   if (!error.empty())
-    return unexpected(as_one_line(error));
+    return unexpected(printable(error));
   return reader.take();
 }
 

@@ -7,10 +7,10 @@
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
 #include "base/search.hpp"
+#include "base/text.hpp"
 #include "discovery/node_list.hpp"
 #include "discovery/parse.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::daemon {
 
@@ -24,11 +24,6 @@ std::vector<std::string> split(const std::string& text, char separator) {
   for (std::string part; std::getline(stream, part, separator);)
     parts.push_back(part);
   return parts;
-}
-
-bool printable(const std::string& text) {
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return static_cast<unsigned char>(c) >= 0x20 && c != 0x7f; });
 }
 
 bool is_name(const std::string& text) {
@@ -74,7 +69,7 @@ bool is_allowed_text(const Row& row, const std::string& text) {
     case Kind::kAddress:
       return is_ipv4(text) && text != "0.0.0.0";
     case Kind::kPath:
-      return text.front() == '/' && printable(text);
+      return text.front() == '/' && !has_control(text);
     case Kind::kUrl:
       return is_url(text);
     case Kind::kNetworks:
@@ -87,11 +82,11 @@ bool is_allowed_text(const Row& row, const std::string& text) {
       return end_of_day(text).has_value();
     case Kind::kText:
       if (std::string_view(row.name) == "postgres.settings")
-        return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
-      return printable(text);
+        return std::ranges::none_of(words_of(text, "\t\r\n"), has_control);
+      return !has_control(text);
     case Kind::kSecrets:
     case Kind::kPassword:
-      return printable(text);
+      return !has_control(text);
     case Kind::kChoice:
       return contains(split(row.choices, '|'), text);
     case Kind::kPort:
@@ -155,9 +150,7 @@ struct Setter {
 
 struct Getter {
   std::string operator()(const std::string& field) const { return field; }
-  std::string operator()(const std::vector<std::string>& field) const {
-    return spelling::joined(field, ",");
-  }
+  std::string operator()(const std::vector<std::string>& field) const { return joined(field, ","); }
   std::string operator()(bool field) const { return field ? "true" : "false"; }
   std::string operator()(const Duration& field) const { return to_text(field); }
   template <class Number>
@@ -218,7 +211,7 @@ std::string allowed(const Row& row) {
     case Kind::kFlag:
       return "true or false is needed";
     case Kind::kChoice:
-      return spelling::joined(split(row.choices, '|'), " or ") + " is needed";
+      return joined(split(row.choices, '|'), " or ") + " is needed";
     case Kind::kAddress:
       return "an IPv4 address such as 198.18.0.11 is needed";
     case Kind::kDay:

@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "base/ids.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon {
 
@@ -26,7 +26,7 @@ std::string kept_secrets_text(const KeptSecrets& kept) {
 KeptSecrets read_kept_secrets(const Settings& settings) {
   std::string text;
   std::getline(std::ifstream(kept_secrets_path(settings)), text, '\0');
-  const std::vector<std::string> lines = spelling::words(text, "\n");
+  const std::vector<std::string> lines = words_of(text, "\n");
   if (lines.size() < 2)
     return {};
   const KeptSecrets kept{lines.front(), {lines.begin() + 1, lines.end() - 1}};

@@ -3,7 +3,7 @@
 #include <sstream>
 #include <vector>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::daemon {
@@ -16,13 +16,13 @@ std::string why_not_lasting(const std::string& folder) {
   std::string why;
   std::istringstream mounts(read_file("/proc/self/mountinfo").value_or(""));
   for (std::string line; std::getline(mounts, line);) {
-    const std::vector<std::string> fields = spelling::words(line, " ");
+    const std::vector<std::string> fields = words_of(line, " ");
     if (fields.size() <= kMountPoint || !(folder + "/").starts_with(fields[kMountPoint] + "/"))
       continue;
     if (fields[kMountPoint].size() < deepest.size())
       continue;
     deepest = fields[kMountPoint];
-    const std::vector<std::string> root = spelling::words(fields[kRoot], "/");
+    const std::vector<std::string> root = words_of(fields[kRoot], "/");
     const bool is_anonymous = root.size() >= 2 && root.back() == "_data" &&
                               root[root.size() - 2].size() == kAnonymousName;
     why = is_anonymous                                  ? "it is a volume without a name"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
@@ -59,8 +59,8 @@ class EntryScanner {
 
   Expected<std::pair<std::string, std::string>, std::string> entry() {
     const std::string shown =
-        as_one_line(std::string(rest_.substr(0, std::min<std::size_t>(rest_.find(','), 80))));
-    const std::string name = spelling::lower(take(rest_.find_first_not_of(kNameCharacters)));
+        printable(std::string(rest_.substr(0, std::min<std::size_t>(rest_.find(','), 80))));
+    const std::string name = lower_case(take(rest_.find_first_not_of(kNameCharacters)));
     const bool apart = !skip(" \t").empty() || rest_.starts_with('\'');
     const bool equals = !take(rest_.starts_with('=') ? 1 : 0).empty();
     skip(" \t");
@@ -114,12 +114,12 @@ Done add_setting(const std::string& name, std::string value, PostgresSettings& s
   if (std::find(kNotForUsers.begin(), kNotForUsers.end(), name) != kNotForUsers.end())
     return unexpected(name + " is not allowed, because fluxpg sets it itself");
   if (name == "wal_level") {
-    value = spelling::lower(value);
+    value = lower_case(value);
     if (value != "replica" && value != "logical")
       return unexpected(name + " must be replica or logical, because the standbys need that");
   }
   // Patroni would write it into a file that PostgreSQL cannot read.
-  if (!spelling::is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
+  if (!is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
     return unexpected("the value of " + name + " must be one line of text in UTF-8");
   settings[name] = value;
   return {};
@@ -152,7 +152,7 @@ Done add_included(const std::string& directive, const std::filesystem::path& pat
 // `path` is empty for the text of the variable.
 Done add_lines(const std::string& text, const std::filesystem::path& path, int depth,
                PostgresSettings& settings) {
-  const auto lines = spelling::words(text, "\r\n");
+  const auto lines = words_of(text, "\r\n");
   for (const std::string& typed : lines) {
     const std::string line = spelling::trimmed(typed);
     for (EntryScanner scanner(line, !path.empty() || lines.size() > 1); scanner.more();) {
@@ -189,7 +189,7 @@ Expected<PostgresSettings, std::string> postgres_settings(const std::string& tex
   const Done read =
       text.starts_with('/') ? add_file(text, 0, settings) : add_lines(text, {}, 0, settings);
   if (!read)
-    return unexpected(as_one_line(read.error()));
+    return unexpected(printable(read.error()));
   return settings;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
@@ -21,7 +22,7 @@ constexpr std::size_t kUnmistakable = 12;
 
 bool is_secret_variable(const std::string& name, const std::string& value) {
   const auto is_in = [&name](const char* names) {
-    return std::ranges::count(spelling::words(names, " "), name) != 0;
+    return std::ranges::count(words_of(names, " "), name) != 0;
   };
   return !value.empty() && (is_in(kSecretVariables) || (is_in(kKeyVariables) && value[0] != '/'));
 }
@@ -81,7 +82,7 @@ std::set<std::string> own_secrets_shown(const Variables& own,
   std::set<std::string> names;
   for (const auto& [name, value] : own) {
     // While the cluster secret changes, the variable has two, and each of them admits a node.
-    for (const std::string& secret : spelling::words(value, name == "CLUSTER_SECRET" ? "," : "")) {
+    for (const std::string& secret : words_of(value, name == "CLUSTER_SECRET" ? "," : "")) {
       const auto shows_it = [&secret](const ShownVariable& each) { return shows(each, secret); };
       if (std::ranges::any_of(variables, shows_it))
         names.insert(name);

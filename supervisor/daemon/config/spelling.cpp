@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/endpoint.hpp"
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "discovery/node_list.hpp"
 
 namespace fluxpg::daemon::spelling {
@@ -29,7 +29,7 @@ constexpr std::pair<const char*, double> kMilliseconds[] = {
 constexpr double kMostMilliseconds = 1e12;  // fits into a Duration
 
 bool is_one_of(const std::string& word, const char* choices) {
-  return std::ranges::count(words(choices, "|"), word) != 0;
+  return std::ranges::count(words_of(choices, "|"), word) != 0;
 }
 
 // For values that cannot contain " #".
@@ -41,7 +41,7 @@ std::string bare(const std::string& text) {
 }
 
 std::string choice(const Row& row, const std::string& text) {
-  std::string word = lower(text);
+  std::string word = lower_case(text);
   if (is_one_of(word, row.choices))
     return word;
   if (word == "warn" && is_one_of("warning", row.choices))
@@ -49,31 +49,25 @@ std::string choice(const Row& row, const std::string& text) {
   const auto on = flag(word);
   if (!on || !is_one_of("off", row.choices))
     return text;
-  const auto choices = words(row.choices, "|");
+  const auto choices = words_of(row.choices, "|");
   return *on ? choices[choices.front() == "off" ? 1 : 0] : "off";
 }
 
 std::string list(const Row& row, const std::string& text) {
-  std::string result;
-  for (const std::string& word : words(text, ",; \t\r\n[]")) {
+  std::vector<std::string> items;
+  for (const std::string& word : words_of(text, ",; \t\r\n[]")) {
     std::string item = unquoted(word);
     if (row.kind == Kind::kNetworks && is_ipv4(item))
       item += "/32";
     if (const std::size_t scheme = item.find("://"); scheme != std::string::npos)
-      item.replace(0, scheme, lower(item.substr(0, scheme)));
+      item.replace(0, scheme, lower_case(item.substr(0, scheme)));
     if (!item.empty())
-      result += (result.empty() ? "" : ",") + item;
+      items.push_back(item);
   }
-  return result.empty() ? text : result;
+  return items.empty() ? text : joined(items, ",");
 }
 
 }  // namespace
-
-std::string lower(std::string text) {
-  for (char& c : text)
-    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return text;
-}
 
 std::string trimmed(const std::string& text) {
   std::string_view rest = text;
@@ -107,45 +101,17 @@ std::string without_byte_order_mark(const std::string& text) {
   return text.substr(text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
 }
 
-std::vector<std::string> words(const std::string& text, const char* separators) {
-  std::vector<std::string> result;
-  for (std::size_t at = text.find_first_not_of(separators); at != std::string::npos;) {
-    const std::size_t end = text.find_first_of(separators, at);
-    result.push_back(text.substr(at, end - at));
-    at = text.find_first_not_of(separators, end);
-  }
-  return result;
-}
-
-std::string joined(const std::vector<std::string>& parts, const char* separator) {
-  std::string text;
-  for (const std::string& part : parts)
-    text += (text.empty() ? "" : separator) + part;
-  return text;
-}
-
-bool is_utf8(const std::string& text) {
-  int missing = 0;  // bytes of the present character
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte == 0 || byte > 0xF4 || ((byte & 0xC0) == 0x80) != (missing > 0))
-      return false;
-    missing = missing > 0 ? missing - 1 : int{byte >= 0xC0} + int{byte >= 0xE0} + int{byte >= 0xF0};
-  }
-  return missing == 0;
-}
-
 std::optional<bool> flag(const std::string& text) {
-  if (is_one_of(lower(text), "true|t|yes|y|on|1|enable|enabled"))
+  if (is_one_of(lower_case(text), "true|t|yes|y|on|1|enable|enabled"))
     return true;
-  if (is_one_of(lower(text), "false|f|no|n|off|0|disable|disabled"))
+  if (is_one_of(lower_case(text), "false|f|no|n|off|0|disable|disabled"))
     return false;
   return std::nullopt;
 }
 
 std::optional<Duration> duration(const std::string& text) {
   double sum = 0;
-  std::string rest = lower(text);
+  std::string rest = lower_case(text);
   do {
     const std::size_t digits = std::min(rest.find_first_not_of("0123456789."), rest.size());
     const std::size_t next = std::min(rest.find_first_of("0123456789", digits), rest.size());
@@ -202,10 +168,10 @@ std::string clean(const Row& row, const std::string& text) {
     case Kind::kPlaces:
       if (const auto on = flag(value))
         return *on ? supervisor::kOnClients : supervisor::kOnAnyNode;
-      return joined(words(lower(value), "[], \t"), ",");
+      return joined(words_of(lower_case(value), "[], \t"), ",");
     // A valid path stays even with a blank at its end, because data may lie there.
     case Kind::kPath:
-      return text.starts_with('/') && as_one_line(text) == text ? text : unquoted(text);
+      return text.starts_with('/') && !has_control(text) ? text : unquoted(text);
     case Kind::kDay:
     case Kind::kText:
     case Kind::kPassword:

@@ -3,23 +3,17 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "supervisor/daemon/config/config_table.hpp"
 
 namespace fluxpg::daemon::spelling {
 
-std::string lower(std::string text);
 // Without blanks, line ends and byte order marks at either end.
 std::string trimmed(const std::string& text);
 // The same, and without quotes around the whole, which `docker run --env-file` leaves.
 std::string unquoted(const std::string& text);
 std::string without_line_end(std::string text);
 std::string without_byte_order_mark(const std::string& text);
-// The parts that are not empty.
-std::vector<std::string> words(const std::string& text, const char* separators);
-std::string joined(const std::vector<std::string>& parts, const char* separator);
-bool is_utf8(const std::string& text);
 
 std::optional<bool> flag(const std::string& text);
 // Reads "2 min", "1h30m" and "1.5 hours".

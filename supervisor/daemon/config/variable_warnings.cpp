@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 
@@ -54,7 +54,7 @@ std::string nearest(const std::string& name, const std::vector<std::string>& kno
   std::string best;
   std::size_t least = 3;
   for (const std::string& candidate : known) {
-    const std::size_t distance = edit_distance(spelling::lower(name), spelling::lower(candidate));
+    const std::size_t distance = edit_distance(lower_case(name), lower_case(candidate));
     // Two edits turn a short name into another program's, unless letters are only swapped.
     const bool close =
         distance < 2 || candidate.size() > 9 || std::ranges::is_permutation(name, candidate);
@@ -70,7 +70,7 @@ std::string advice(const std::string& name, const std::vector<std::string>& know
   if (name.ends_with("_FILE") && std::ranges::count(known, name.substr(0, name.size() - 5)) != 0)
     return "set " + name.substr(0, name.size() - 5) + " itself.";
   for (const auto& [beginnings, text] : kOfOtherImages) {
-    for (const std::string& beginning : spelling::words(beginnings, " ")) {
+    for (const std::string& beginning : words_of(beginnings, " ")) {
       if (name.starts_with(beginning))
         return std::string(text) + ".";
     }
@@ -84,7 +84,7 @@ std::string shown_variable(const std::string& name) {
   const std::size_t end = name.find_first_of(" \t:", name.find_first_not_of(" \t"));
   const bool goes_on =
       end != std::string::npos && name.find_first_not_of(" \t:", end) != std::string::npos;
-  return as_one_line(goes_on ? name.substr(0, end) + " ..." : name);
+  return printable(goes_on ? name.substr(0, end) + " ..." : name);
 }
 
 std::vector<std::string> variable_warnings(const Variables& variables) {

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <fstream>
 
-#include "base/input.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
@@ -32,7 +32,7 @@ constexpr const char* kWithoutRow =
     "KEY|POSTGRES_TLS_KEY_FILE|PG_MAJORS";
 
 bool is_among(const std::string& name, const char* names) {
-  return std::ranges::count(spelling::words(names, "|"), name) != 0;
+  return std::ranges::count(words_of(names, "|"), name) != 0;
 }
 
 const Row* row_of(const std::string& name) {
@@ -47,7 +47,7 @@ std::string clean_value(const std::string& name, const std::string& text) {
   if (is_verbatim_variable(name))
     return spelling::without_line_end(text);
   std::string value = spelling::unquoted(text);
-  std::string word = spelling::lower(value);
+  std::string word = lower_case(value);
   if (name.ends_with("_TYPE") || name.ends_with("_STYLE") ||
       (name == "RESTORE" && word == "latest"))
     return word;
@@ -66,7 +66,7 @@ Expected<std::string, std::string> value_in_file(const std::string& variable,
                                                  const std::string& path) {
   const std::string subject =
       variable + " names " +
-      (path.starts_with('/') ? as_one_line(path) + ", which " : "a file that ");
+      (path.starts_with('/') ? printable(path) + ", which " : "a file that ");
   std::string content(kLargestValue, '\0');
   std::ifstream file(path, std::ios::binary);
   if (file.read(content.data(), kLargestValue))
@@ -77,7 +77,7 @@ Expected<std::string, std::string> value_in_file(const std::string& variable,
   content = spelling::without_line_end(spelling::without_byte_order_mark(content));
   if (content.empty())
     return unexpected(subject + "is empty.");
-  if (!spelling::is_utf8(content))
+  if (!is_utf8(content))
     return unexpected(subject + "is not text in UTF-8.");
   return content;
 }
@@ -104,7 +104,7 @@ const std::vector<std::string>& variable_names() {
     std::string all = std::string(kWithoutRow) + "|" + kBackupSecrets;
     for (const Row& row : table())
       all.append("|").append(row.env);
-    return spelling::words(all, "|");
+    return words_of(all, "|");
   }();
   return kNames;
 }

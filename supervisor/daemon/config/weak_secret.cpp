@@ -4,6 +4,8 @@
 #include <cctype>
 #include <set>
 
+#include "base/text.hpp"
+
 namespace fluxpg::daemon {
 
 namespace {
@@ -17,9 +19,8 @@ constexpr std::size_t kLeastCharacters = 6;
 constexpr const char* kPublished[] = {"password", "secret",  "change",  "make-",
                                       "your-",    "example", "postgres"};
 
-bool can_be_guessed(std::string text, std::size_t least) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+bool can_be_guessed(const std::string& secret, std::size_t least) {
+  const std::string text = lower_case(secret);
   if (std::any_of(std::begin(kPublished), std::end(kPublished),
                   [&](const char* word) { return text.find(word) != std::string::npos; }))
     return true;

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/names.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/observe/logs/entry.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/log.hpp"
@@ -208,9 +209,7 @@ std::string for_publication(std::string text, std::vector<std::string> secrets) 
     text.replace(scheme + 3, host - scheme - 3, "***");
   if (text.size() > kLongestQuote)
     text.replace(kLongestQuote, kNotThere, "...");
-  std::ranges::replace_if(
-      text, [](char c) { return c < ' ' || c > '~'; }, '?');
-  return text;
+  return printable_ascii(text);
 }
 
 }  // namespace fluxpg::daemon::health

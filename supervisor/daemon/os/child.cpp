@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon {
 
@@ -73,8 +73,8 @@ void run_child(const Context& context, const Child& child, std::function<void(Do
   pid_t pid = 0;
   const int error = spawn(child, pid);
   const TimePoint give_up = context.now().boot + child.deadline;
-  context.later(kLookEvery, [&context, error, pid, what = spelling::joined(child.command, " "),
-                             give_up, done = std::move(done)] {
+  context.later(kLookEvery, [&context, error, pid, what = joined(child.command, " "), give_up,
+                             done = std::move(done)] {
     if (error != 0)
       return done(unexpected("`" + what + "` cannot be started: " + std::strerror(error) + "."));
     look(context, pid, what, give_up, done);

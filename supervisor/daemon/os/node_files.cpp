@@ -6,9 +6,9 @@
 #include <climits>
 #include <set>
 
+#include "base/text.hpp"
 #include "supervisor/daemon/config/render/certificates.hpp"
 #include "supervisor/daemon/config/render/hosts.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::daemon {
 
@@ -28,7 +28,7 @@ std::set<std::string> names_for_applications(const Settings& settings) {
     if (!settings.flux_node_host_ip.empty())
       names.insert("flux" + std::string(own.data()) + "_" + settings.app);
   }
-  for (const std::string& entry : spelling::words(settings.nodes, ", "))
+  for (const std::string& entry : words_of(settings.nodes, ", "))
     names.insert(entry);
   return names;
 }

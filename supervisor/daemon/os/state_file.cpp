@@ -5,6 +5,7 @@
 #include "base/check.hpp"
 #include "base/input.hpp"
 #include "base/names.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon {
 
@@ -297,10 +298,10 @@ bool has_met_nobody(const supervisor::NodeState& state) {
 Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& text,
                                                           const std::string& app) {
   const auto refuse = [](const std::string& why) {
-    return unexpected(StateRefusal{as_one_line(why), false});
+    return unexpected(StateRefusal{printable(why), false});
   };
   const auto damaged = [](const std::string& why) {
-    return unexpected(StateRefusal{as_one_line(why), true});
+    return unexpected(StateRefusal{printable(why), true});
   };
   try {
     json value = json::parse(text, [](int depth, json::parse_event_t, const json&) {

@@ -5,8 +5,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/input.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/os/child.hpp"
 
 namespace fluxpg::daemon {
@@ -38,7 +37,7 @@ RepositorySeen backups_from(const nlohmann::json& said) {
 
 RepositorySeen repository_from(const std::string& output) {
   using State = RepositorySeen::State;
-  const std::vector<std::string> lines = spelling::words(output, "\n");
+  const std::vector<std::string> lines = words_of(output, "\n");
   const std::string last = lines.empty() ? "" : lines.back();
   try {
     const auto said = nlohmann::json::parse(last);
@@ -48,7 +47,7 @@ RepositorySeen repository_from(const std::string& output) {
       return backups_from(said);
     return {State::kNoBackup, said.at("why")};
   } catch (const nlohmann::json::exception&) {
-    return {State::kUnknown, last.empty() ? "it does not answer" : as_one_line(last)};
+    return {State::kUnknown, last.empty() ? "it does not answer" : printable(last)};
   }
 }
 
@@ -72,7 +71,7 @@ void read_copy(const Context& context) {
     try {
       context.feed(copy_from(nlohmann::json::parse(output)));
     } catch (const nlohmann::json::exception&) {
-      context.log.write(Level::kWarning, "This node's WAL cannot be read: " + as_one_line(output));
+      context.log.write(Level::kWarning, "This node's WAL cannot be read: " + printable(output));
     }
   });
 }

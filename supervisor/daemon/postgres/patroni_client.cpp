@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/base64.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/postgres/report.hpp"
@@ -79,7 +79,7 @@ std::optional<PatroniOverview> overview_from_patroni(const std::string& body) {
     if (!member.contains("pending_restart_reason"))
       continue;
     for (const auto& reason : member.at("pending_restart_reason").items())
-      overview.pending_restarts.insert(spelling::lower(reason.key()));
+      overview.pending_restarts.insert(lower_case(reason.key()));
   }
   return overview;
 }

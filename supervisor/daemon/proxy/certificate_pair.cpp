@@ -8,7 +8,7 @@
 #include <memory>
 #include <vector>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon {
 
@@ -32,8 +32,8 @@ std::vector<std::string> pem_blocks(std::string text, const std::string& kind) {
     if (end == std::string::npos || end < body + kDashes.size())
       return {};
     std::string block = "-----BEGIN " + name + "-----\n";
-    for (const std::string& line : spelling::words(
-             text.substr(body + kDashes.size(), end - body - kDashes.size()), " \t\r\n"))
+    for (const std::string& line :
+         words_of(text.substr(body + kDashes.size(), end - body - kDashes.size()), " \t\r\n"))
       block.append(line).append("\n");
     if (name.ends_with(kind))
       blocks.push_back(block.append("-----END ").append(name).append("-----\n"));

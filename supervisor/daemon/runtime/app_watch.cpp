@@ -1,9 +1,9 @@
 #include "supervisor/daemon/runtime/app_watch.hpp"
 
+#include "base/text.hpp"
 #include "discovery/history.hpp"
 #include "discovery/poll.hpp"
 #include "supervisor/daemon/config/public_secrets.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::daemon {
 
@@ -64,7 +64,7 @@ void AppWatch::describe(supervisor::NodeStatus& status) const {
   const std::set<std::string> secrets = public_secrets();
   if (secrets.empty())
     return;
-  const std::string names = spelling::joined({secrets.begin(), secrets.end()}, ", ");
+  const std::string names = joined({secrets.begin(), secrets.end()}, ", ");
   const bool shows_them_now = !shown_now_.empty();
   const std::string where =
       shows_them_now ? "the app's specification" : "an earlier specification, which stays public";

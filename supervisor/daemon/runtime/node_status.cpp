@@ -1,5 +1,6 @@
 // Adds to the agent's status what only the daemon knows, and gives it to those who ask through
 // gossip.
+#include "base/text.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
@@ -30,7 +31,7 @@ void Node::tell_waits(const supervisor::NodeStatus& status) {
   const std::vector<Advice> causes =
       needs_causes ? flux_watch_->advice(status, contact_of) : std::vector<Advice>();
   for (const std::string& line : wait_log_.take(context_.now().boot, status, causes))
-    context_.log.write(Level::kWarning, report::printable(line));
+    context_.log.write(Level::kWarning, printable(line));
   if (wait_log_.has_ended())
     context_.log.write(Level::kInfo, "The cluster is healthy.");
 }

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/input.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::daemon::timeline {
@@ -62,7 +63,7 @@ std::optional<Event> event_from(std::string_view line) {
 std::string plain(std::string_view text, std::size_t bytes) {
   const std::string quoted = nlohmann::json(std::string(text))
                                  .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  std::string result = report::printable(nlohmann::json::parse(quoted).get<std::string>());
+  std::string result = printable(nlohmann::json::parse(quoted).get<std::string>());
   if (result.size() <= bytes)
     return result;
   std::size_t end = std::max<std::size_t>(bytes, 3) - 3;

@@ -8,6 +8,7 @@
 
 #include "base/input.hpp"
 #include "base/search.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::daemon::timeline {
@@ -171,7 +172,7 @@ std::string Timeline::text() const {
         !event.unique && 2 * seen_by.size() <= sources_.size() && !contains(seen_by, event.node);
     const std::string side = one_sided ? " (seen by " + supervisor::enumerated(seen_by) + ")" : "";
     text += report::iso_date(event.at_ms).substr(0, 19) + "Z  " +
-            report::printable(kind + event.text + side) + "\n";
+            printable(kind + event.text + side) + "\n";
   }
   return text;
 }

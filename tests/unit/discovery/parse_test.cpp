@@ -4,8 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "discovery/text.hpp"
-
 namespace fluxpg::discovery {
 namespace {
 
@@ -111,15 +109,6 @@ TEST(Parse, HostinfoWithoutAddressIsRefused) {
   EXPECT_THAT(parse_hostinfo(200, R"({"status":"success","data":{}})").error(), HasSubstr("no ip"));
   EXPECT_THAT(parse_hostinfo(200, R"({"status":"success","data":"1.2.3.4"})").error(), HasSubstr("no ip"));
   EXPECT_THAT(parse_hostinfo(503, "").error(), HasSubstr("503"));
-}
-
-TEST(Text, RecognisesUtf8) {
-  for (const char* text : {"", "plain", "\xC3\xA9", "\xE2\x82\xAC", "\xF0\x9F\x90\x98", "\xED\x9F\xBF", "\xF4\x8F\xBF\xBF"})
-    EXPECT_TRUE(is_utf8(text)) << text;
-  for (const char* bytes :
-       {"\x80", "\xC3", "\xC0\xAF", "\xE0\x80\xAF", "\xED\xA0\x80", "\xF4\x90\x80\x80", "\xF8\x88\x80\x80\x80", "a\xFF", "\xE2\x82"}) {
-    EXPECT_FALSE(is_utf8(bytes));
-  }
 }
 
 TEST(RunningSince, OrdersRowsAsFluxDoes) {

@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "supervisor/core/postgres/health/dump_keeper.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/health/disk_usage.hpp"
@@ -50,7 +51,7 @@ constexpr std::size_t kMostDumpError = 500;
 // releases ignored it.
 std::optional<bool> dumps_are_wanted(const Settings& settings) {
   return spelling::flag(
-      spelling::lower(settings.dumps == "auto" ? settings.dumps_of_flux : settings.dumps));
+      lower_case(settings.dumps == "auto" ? settings.dumps_of_flux : settings.dumps));
 }
 
 // Only the repository's writer reports figures. `at_risk` is missing while the repository cannot be
@@ -191,8 +192,7 @@ class DumpsService final : public Service {
       command = {"backup", plan_.verifies ? "verify-dump" : "copy-dump", std::to_string(task)};
     ::unlink(kDumpOutput);
     run_child(context_, {std::move(command), kDumpOutput, kDumpDeadline}, [this](const Done& done) {
-      const std::vector<std::string> lines =
-          spelling::words(read_file(kDumpOutput).value_or(""), "\n");
+      const std::vector<std::string> lines = words_of(read_file(kDumpOutput).value_or(""), "\n");
       std::string said = lines.empty() ? "" : timeline::plain(lines.back(), kMostDumpError);
       if (!done && said.empty())
         said = done.error();

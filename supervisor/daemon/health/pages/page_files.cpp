@@ -12,7 +12,7 @@
 #include <memory>
 #include <string_view>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::daemon::health {
@@ -130,7 +130,7 @@ PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64
 }
 
 bool is_page_file(const std::string& path) {
-  const std::vector<std::string> parts = spelling::words(path, "/");
+  const std::vector<std::string> parts = words_of(path, "/");
   return parts.size() >= 2 && holds_pages(parts.back());
 }
 
@@ -157,7 +157,7 @@ void clear_bad_pages(const std::string& data_dir, const std::string& path) {
 }
 
 Relation relation_of(const std::string& path) {
-  const std::vector<std::string> parts = spelling::words(path, "/");
+  const std::vector<std::string> parts = words_of(path, "/");
   const std::string file = parts.back().substr(0, parts.back().find_first_not_of(kDigits));
   if (parts.front() == "global")
     return {"1664", "0", file};

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon::logs {
 
@@ -16,12 +16,12 @@ constexpr std::size_t kMostReasonsAtOnce = 12;  // a cluster may have a hundred 
 // A reason has not changed if only a duration or an amount has. An address or a node's name still
 // counts.
 std::string without_amounts(const std::string& reason) {
-  std::vector<std::string> words = spelling::words(reason, " ");
+  std::vector<std::string> words = words_of(reason, " ");
   std::erase_if(words, [](const std::string& word) {
     return std::isdigit(static_cast<unsigned char>(word.front())) != 0 &&
            std::ranges::count(word, '.') < 3;
   });
-  return spelling::joined(words, " ");
+  return joined(words, " ");
 }
 
 std::string with_full_stop(const std::string& text) {

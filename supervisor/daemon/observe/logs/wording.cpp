@@ -1,7 +1,7 @@
 // Makes a message fit for a log that more people read than the files in the container.
 #include <cctype>
 
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
 namespace fluxpg::daemon::logs {
@@ -14,7 +14,7 @@ constexpr std::size_t kNowhere = std::string::npos;
 // The end of a password depends on the quoting of each language. So these two find only a
 // beginning, and all after it is dropped.
 std::size_t start_of_password(const std::string& line) {
-  const std::string text = spelling::lower(line);
+  const std::string text = lower_case(line);
   std::size_t first = text.find("scram-sha-256$");
   for (const std::string_view name :
        {"password", "secret", "-pass", "authorization", "credential", "security-token"}) {
@@ -34,7 +34,7 @@ std::size_t start_of_sql_value(const std::string& line) {
   while (at != kNowhere && line[at] == '$' &&
          std::isdigit(static_cast<unsigned char>(line[at + 1])) != 0)
     at = line.find_first_of("'$", at + 1);
-  const std::size_t word = spelling::lower(line).find(kWord);
+  const std::size_t word = lower_case(line).find(kWord);
   return word < at ? word + kWord.size() : at;
 }
 
@@ -43,7 +43,7 @@ std::size_t start_of_quoted_token(const Entry& entry) {
   constexpr std::string_view kNear = " at or near";
   const std::size_t at = entry.text.find(kNear);
   const auto delicate = [](const std::string& line) {
-    return mentions(spelling::lower(line), {"passw", " role ", " user "});
+    return mentions(lower_case(line), {"passw", " role ", " user "});
   };
   if (at == kNowhere ||
       (start_of_sql_value(entry.text) == kNowhere && std::ranges::none_of(entry.further, delicate)))

@@ -12,7 +12,7 @@
 #include "base/base64.hpp"
 #include "base/check.hpp"
 #include "base/ids.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::daemon::scram {
 
@@ -45,7 +45,7 @@ std::string verifier_of(const std::string& password, const std::string& salt, in
 
 // The method, iterations, salt and two keys; empty if the text is not a verifier.
 std::vector<std::string> fields(const std::string& text) {
-  const auto parts = spelling::words(text, "$:");
+  const auto parts = words_of(text, "$:");
   return parts.size() == 5 && parts[0] == "SCRAM-SHA-256" ? parts : std::vector<std::string>{};
 }
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
-#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 
 namespace fluxpg::daemon::variables {
@@ -71,8 +71,7 @@ SettingsWatch::SettingsWatch(const Surroundings& surroundings)
       moved_task_(surroundings.context.timers),
       wanted_(postgres_settings(surroundings.context.settings.postgres_settings)
                   .value_or(PostgresSettings{})) {
-  const auto before =
-      spelling::words(read_file(names_path(around_.context.settings)).value_or(""), "\n");
+  const auto before = words_of(read_file(names_path(around_.context.settings)).value_or(""), "\n");
   names_.insert(before.begin(), before.end());
   keep_names(names_);
 }

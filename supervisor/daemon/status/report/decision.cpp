@@ -4,26 +4,18 @@
 #include <set>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::report {
 namespace {
 
 constexpr std::size_t kShortestPrefix = 6;
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) {
-    if (c >= 'A' && c <= 'Z')
-      c = static_cast<char>(c - 'A' + 'a');
-  }
-  return result;
-}
-
 // Finds the nodes and etcd members that the argument MEMBER can mean.
 class Matcher {
  public:
   explicit Matcher(std::string_view member)
-      : name_(member), id_(lower(member.substr(0, 2) == "n-" ? member.substr(2) : member)) {
+      : name_(member), id_(lower_case(member.substr(0, 2) == "n-" ? member.substr(2) : member)) {
     if (const auto number = number_from_hex(id_))
       member_ = {*number};
   }

@@ -1,6 +1,7 @@
 // Explains one decision: what changed, by which rule, how each voter voted, and on what evidence.
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "supervisor/daemon/status/report/certificate.hpp"
 #include "supervisor/daemon/status/report/decision.hpp"
 #include "supervisor/daemon/status/report/text.hpp"

@@ -4,6 +4,7 @@
 
 #include "base/check.hpp"
 #include "base/names.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::report {

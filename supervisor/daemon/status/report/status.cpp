@@ -6,6 +6,7 @@
 
 #include "base/check.hpp"
 #include "base/names.hpp"
+#include "base/text.hpp"
 #include "supervisor/daemon/status/report/decision.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 

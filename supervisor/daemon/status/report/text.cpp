@@ -5,6 +5,8 @@
 #include <cmath>
 #include <cstdio>
 
+#include "base/text.hpp"
+
 namespace fluxpg::report {
 namespace {
 
@@ -14,19 +16,6 @@ constexpr std::size_t kNoteIndent = 6;  // for a last cell that is printed below
 constexpr std::size_t kNarrowest = 24;
 
 }  // namespace
-
-std::string printable(std::string_view text) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    const bool c1 =
-        byte == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-    if (c1)
-      ++i;
-    result.push_back(c1 || byte < 0x20 || byte == 0x7f ? '?' : text[i]);
-  }
-  return result;
-}
 
 std::size_t columns(std::string_view text) {
   return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {

@@ -10,9 +10,6 @@
 
 namespace fluxpg::report {
 
-// Replaces control characters by '?'. Names and reasons come from other machines, which could
-// otherwise control the reader's terminal.
-std::string printable(std::string_view text);
 // Width on the screen: one column per character, not per byte.
 std::size_t columns(std::string_view text);
 // Breaks the text at spaces into lines of at most `width` columns. Longer words are not broken. All

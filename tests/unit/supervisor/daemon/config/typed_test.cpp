@@ -3,6 +3,7 @@
 
 #include <random>
 
+#include "base/text.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/config/render/patroni.hpp"
@@ -26,7 +27,7 @@ std::string fault_of(const Variables& variables) {
 }
 
 std::string awkward(unsigned seed) {
-  const auto pieces = spelling::words(R"($$|'|"|\|\n| |#| #|,|:|: |=|%s|{a}|${X}|`|;|--|*|&|!|~|null|0|ä|€|😀|a|/)", "|");
+  const auto pieces = words_of(R"($$|'|"|\|\n| |#| #|,|:|: |=|%s|{a}|${X}|`|;|--|*|&|!|~|null|0|ä|€|😀|a|/)", "|");
   std::mt19937 random(seed);
   std::string text;
   for (auto left = 1 + random() % 8; left > 0; --left) text += pieces[random() % pieces.size()];

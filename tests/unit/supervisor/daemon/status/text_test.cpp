@@ -28,8 +28,6 @@ TEST(Text, LinesBreakAtSpaces) {
 
 TEST(Text, WidthCountsCharacters) { EXPECT_EQ(columns("caf\u00e9 \u65e5"), 6U); }
 
-TEST(Text, ControlCharactersAreReplaced) { EXPECT_EQ(printable("a\033[1m\n\x7f\xc2\x9b\u00e9"), "a?[1m???\u00e9"); }
-
 TEST(Table, ColumnsAreAligned) {
   Table table({"A", "NOTE"});
   table.add({"caf\u00e9", "one two three"});
