@@ -67,11 +67,13 @@ std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons,
   for (const Endpoint& at : waiting)
     send(at, request);
 
-  std::vector<Answer> answers, failures;
+  std::vector<Answer> answers;
+  std::vector<Answer> failures;
   do {
     for (Answer& answer : collect(milliseconds(kTickMs))) {
       waiting.erase(answer.from);
-      (answer.reply ? answers : failures).push_back(std::move(answer));
+      std::vector<Answer>& list = answer.reply ? answers : failures;
+      list.push_back(std::move(answer));
     }
   } while (answers.size() < enough && !waiting.empty());
   for (const Endpoint& at : waiting) {
@@ -146,9 +148,7 @@ std::string GossipClient::why_silent(const Daemon& daemon, const Endpoint& at) c
   if (!daemon.peer.settled())
     return to_text(at) + " does not answer within " +
            (patience_ == kShortPatience ? "two seconds" : whole_seconds(patience_)) + ".";
-  return to_text(at) +
-         " accepts the secret, but does not answer: its fluxpgd hangs, or its version is older "
-         "than this program.";
+  return to_text(at) + " accepts the secret, but does not answer: its fluxpgd hangs.";
 }
 
 void GossipClient::wait(Duration at_most) const {

@@ -105,7 +105,7 @@ class MarkupDaemon(socketserver.StreamRequestHandler):
         row = {"node_id": "1", "name": MARKUP, "address": "", "gossip": "alive", "postgres": "primary", "note": MARKUP, "version": MARKUP,
                "etcd": {"role": "voter"}}
         status = {"app": MARKUP, "self": "1", "cluster_id": "1", "health": "degraded", "evictions": "enforce", "voters": 1,
-                  "voters_live": 1, "failures_survivable": 0, "problems": [MARKUP], "backups": MARKUP, "members": [row],
+                  "voters_live": 1, "failures_survivable": 0, "problems": [MARKUP], "backups": MARKUP, "members": [row], "doing": [],
                   "conditions": [{"code": MARKUP, "severity": "error", "text": text} for text in (MARKUP, "x" * 400)]}
         now = int(time.time() * 1000)
         event = {"at_ms": now - 9000, "kind": "failover", "level": MARKUP, "node": MARKUP, "text": MARKUP, "key": "1",

@@ -33,7 +33,7 @@ const votersIn = (nodes) => nodes.filter((node) => node.row?.etcd.role === 'vote
 const majorityMayHide = (cluster) => votersIn(cluster.down) >= needed(cluster.sides[0]);
 
 /** With a node, that code only says that the node has yet to clone. @param {Side} side */
-const pausesForUpgrade = (side) => side.status.conditions?.some(({ code, node }) => code === 'upgrading' && !node);
+const pausesForUpgrade = (side) => side.status.conditions.some(({ code, node }) => code === 'upgrading' && !node);
 
 /** @param {Side} side */
 export function writesOn(side) {
@@ -99,16 +99,14 @@ function dump(side) {
   return answer(tone, span(Math.max(dumps.age, 0)), 'It is a dump on the nodes, and does not survive the loss of all hosts.');
 }
 
-/** Standbys repeat what the primary reports. Nodes of 0.3.0 give only a sentence. @param {Side} side */
+/** Standbys repeat what the primary reports. @param {Side} side */
 function backup(side) {
-  const said = side.views.map((view) => view.status).filter((status) => status.backups);
-  if (said.length === 0) return dump(side);
-  const status = said.find((each) => each.backup_figures) ?? said[0];
+  const status = side.views.find((view) => view.status.backups)?.status;
+  if (!status) return dump(side);
   const { newest, age, silent, at_risk: atRisk } = status.backup_figures ?? {};
   const fails = problemOf(side, 'backups-fail');
   if (age === undefined) {
-    const isKnown = newest || !status.backup_figures;
-    return answer(isKnown && !fails ? 'plain' : 'warn', isKnown ? 'Set up' : 'None known', sentence(status.backups ?? ''));
+    return answer(newest && !fails ? 'plain' : 'warn', newest ? 'Set up' : 'None known', sentence(status.backups ?? ''));
   }
   if (silent) return answer('warn', `Over ${span(age)}`, `That was its age ${span(silent)} ago, when a primary last reported.`);
   const risk = atRisk === undefined ? fails ?? '' : `Losing all nodes now would lose the last ${span(atRisk)} of writes`;

@@ -32,12 +32,8 @@ export function lookOf(node) {
 
 /** Empty if LOCAL_READS is off there, or if it has counted nothing. @param {Node} node */
 export function readsOf({ row }) {
-  const reads = row?.local_reads;
-  if (!reads) return '';
-  const trips = reads.round_trips;
-  // A node of 0.4.0 counts only its reads.
-  if (!trips) return reads.share === null ? 'no reads' : `${Math.round(100 * reads.share)} % read locally`;
-  if (trips.share === null) return '';
+  const trips = row?.local_reads?.round_trips;
+  if (!trips || trips.share === null) return '';
   // Rounding must not claim that nothing has crossed the network.
   const percent = Math.min(Math.round(100 * trips.share), trips.primary_last_minute > 0 ? 99 : 100);
   return `${trips.primary_last_minute} trips/min, ${percent} % local`;

@@ -1,4 +1,4 @@
-// The shapes of the page's data. Optional fields are missing in the answers of older releases.
+// The shapes of the page's data. Optional fields are missing while a node has nothing to say in them.
 
 /**
  * /state.json, with each node's `status --json` and `matrix --json`.
@@ -21,16 +21,16 @@
  * @property {number} failures_survivable
  * @property {string} evictions
  * @property {Member[]} members
- * @property {{code: string, node: string | null, subject?: string, severity: string, text: string}[]} [conditions]
- * @property {{what: string, waits_for: string | null}[]} [doing]
+ * @property {{code: string, node: string | null, subject?: string, severity: string, text: string}[]} conditions
+ * @property {{what: string, waits_for: string | null}[]} doing
  * @property {{code: string, node: string | null, text: string}[]} [suggestions]
  * @property {boolean} [writable]
- * @property {string} [commits]
+ * @property {string} commits
  * @property {{newest: number, age?: number, copies: number}} [dumps]
- * @property {string | null} [backups]
+ * @property {string | null} backups
  * @property {{newest?: number, age?: number, silent?: number, at_risk?: number}} [backup_figures]
  * @property {Volume[]} [volumes] PostgreSQL's is the first
- * @property {{name: string, state: string, needed: number, detail: string, seconds_ago: number, votes: Vote[]} | null} [ballot]
+ * @property {{name: string, state: string, needed: number, detail: string, seconds_ago: number, votes: Vote[]} | null} ballot
  */
 
 /**
@@ -45,7 +45,7 @@
  * @property {string} note
  * @property {number} [primary_rtt_ms]
  * @property {{local: number, primary: number, share: number | null, why: string,
- *   round_trips?: {share: number | null, primary_last_minute: number}}} [local_reads]
+ *   round_trips: {share: number | null, primary_last_minute: number}}} [local_reads]
  * @property {Vitals} [vitals]
  */
 

@@ -135,14 +135,14 @@ TEST(GossipClient, RepeatedAddressIsAskedOnce) {
 TEST(GossipClient, EachFailureHasItsMessage) {
   const net::Vacancy closed_port;
   const net::DeafListener hung;
-  Daemon other_secret(StatusReply{0, "fine"}, "quite another secret"), older(std::nullopt);
+  Daemon other_secret(StatusReply{0, "fine"}, "quite another secret"), hanging(std::nullopt);
   const std::vector<std::pair<Endpoint, std::string>> cases = {
       {closed_port.endpoint(), " refuses the connection: no fluxpgd runs there, or its gossip port has another number."},
       {hung.endpoint(), " does not answer within two seconds."},
       {other_secret.at(),
        " does not accept this secret for the app orders-db: it is the nodes' CLUSTER_SECRET, or their "
        "POSTGRES_REPLICATION_PASSWORD if they have none."},
-      {older.at(), " accepts the secret, but does not answer: its fluxpgd hangs, or its version is older than this program."}};
+      {hanging.at(), " accepts the secret, but does not answer: its fluxpgd hangs."}};
   for (const auto& [at, why] : cases) {
     const auto answers = ask({at});
     ASSERT_EQ(answers.size(), 1U);

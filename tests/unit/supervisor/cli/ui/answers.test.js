@@ -17,7 +17,7 @@ const CASES = {
   'healthy': [side('abc'), 'abc / Healthy / Yes / 1 / Nothing'],
   'one node': [side('a', { all: 'a' }), 'a / Healthy / Yes / None / Nothing'],
   'the page reaches one of three': [[report('c')], 'abc / Healthy / Yes / 1 / Nothing'],
-  'older release': [side('abc', { writable: undefined, commits: undefined }), 'abc / Healthy / Probably / 1 / Nothing'],
+  'commits are not measured yet': [side('abc', { writable: undefined }), 'abc / Healthy / Probably / 1 / Nothing'],
   'dead primary': [[silent(report('a')), ...side('bc')], 'bc / Degraded / No / None / Wait for a primary'],
   'replaced primary': [[silent(report('a')), ...newPrimary], 'bc / Degraded / Yes / None / Bring it back'],
   'last answer of a dead primary': [[{ ...report('a'), age_ms: 1400 }, ...side('bc')], 'bc / Degraded / No / None / Wait for a primary'],
@@ -87,7 +87,6 @@ test('the age of the backup', () => {
   assert.equal(said({ ...fine, at_risk: undefined }, 'x', 'a gap'), 'warn / 5 h / A gap.');
   assert.match(said({ ...fine, silent: 600 }), /^warn . Over 5 h . That was its age 10 min ago/);
   assert.equal(said({ newest: 0 }), 'warn / None known / Any words.');
-  assert.equal(said(undefined), 'plain / Set up / Any words.', 'a node of the last release');
   assert.match(said(undefined, null), /^plain . No backup/);
 });
 
@@ -105,13 +104,9 @@ test('a suggestion is shown once, and asks for nothing', () => {
   assert.deepEqual(answersOf(cluster), answersOf(clusterOf(side('abc'))));
 });
 
-test('the share of local reads', () => {
-  const shown = [undefined, { share: null }, { share: 0.974 }].map((reads) => readsOf({ row: { local_reads: reads } }));
-  assert.deepEqual(shown, ['', 'no reads', '97 % read locally']);
-});
-
 test('round trips count, also if all reads are local', () => {
   const shown = [[null, 0], [0.33, 1200], [1, 2], [1, 0]].map(([share, crossed]) =>
     readsOf({ row: { local_reads: { share: 1, round_trips: { share, primary_last_minute: crossed } } } }));
   assert.deepEqual(shown, ['', '1200 trips/min, 33 % local', '2 trips/min, 99 % local', '0 trips/min, 100 % local']);
+  assert.equal(readsOf({ row: {} }), '', 'LOCAL_READS is off');
 });

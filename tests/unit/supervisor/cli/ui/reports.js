@@ -4,7 +4,7 @@
 export function report(name, { all = 'abc', side = all, primary = all[0], ...status } = {}) {
   const spare = side.length - Math.floor(all.length / 2) - 1;
   const member = (other) => ({
-    name: other, node_id: other, gossip: 'dead', gossip_for_seconds: 5, postgres: 'unknown', version: '0.3.0', note: '',
+    name: other, node_id: other, gossip: 'dead', gossip_for_seconds: 5, postgres: 'unknown', version: '0.6.0', note: '',
     etcd: { role: 'voter', leader: other === primary },
     ...(side.includes(other) && { gossip: 'alive', postgres: other === primary ? 'primary' : 'replica' }),
   });
@@ -14,6 +14,7 @@ export function report(name, { all = 'abc', side = all, primary = all[0], ...sta
     status: {
       app: 'shop', cluster_id: 'one', evictions: 'enforce', commits: 'replicated', members: [...all].map(member),
       health: spare < 0 ? 'majority_lost' : side.length < all.length ? 'degraded' : 'healthy', writable: side.includes(primary),
+      conditions: [], doing: [], backups: null, ballot: null,
       voters: all.length, voters_live: side.length, failures_survivable: Math.max(0, spare), ...status,
     },
   };
