@@ -4,7 +4,6 @@
 
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "base/time.hpp"
 
@@ -31,7 +30,8 @@ class Agreement {
  public:
   // Takes an answer. True if enough answers in a row have had its value.
   bool confirms(TimePoint now, const std::string& backend, const Value& value) {
-    answers_.add(now, backend, std::exchange(value_, value) == value);
+    answers_.add(now, backend, value == value_);
+    value_ = value;
     return answers_.are_enough(now);
   }
 

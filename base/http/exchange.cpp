@@ -172,8 +172,9 @@ std::size_t Exchange::on_header(char* data, std::size_t size, std::size_t count,
   auto& exchange = *static_cast<Exchange*>(self);
   const std::string_view line(data, size * count);
   exchange.header_bytes_ += line.size();
+  ++exchange.header_count_;
   // One more each for the status line and the empty line.
-  if (exchange.header_bytes_ > kMaxHeaderBytes || ++exchange.header_count_ > kMaxHeaders + 2) {
+  if (exchange.header_bytes_ > kMaxHeaderBytes || exchange.header_count_ > kMaxHeaders + 2) {
     exchange.too_large_ = "more than " + std::to_string(kMaxHeaders) + " headers or " +
                           std::to_string(kMaxHeaderBytes) + " bytes of headers";
     return 0;

@@ -74,7 +74,8 @@ std::vector<LogLine> ProgramLog::read(std::uintmax_t most) {
     last_ms_ = time.value_or(last_ms_);
     lines.push_back({program_, last_ms_, time.has_value(), text});
   };
-  if (!std::exchange(has_begun_, true)) {
+  if (!has_begun_) {
+    has_begun_ = true;
     const std::uintmax_t of_present = size_of_log(path_);
     const std::uintmax_t of_newer = of_present + size_of_log(path_ + ".1");
     if (most > of_newer)

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <thread>
 
+#include "base/text.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/terminal.hpp"
 
@@ -52,6 +53,7 @@ int once(const Ask& ask, const StatusRequest& request) {
 }
 
 int follow(const Ask& ask, StatusRequest request) {
+  constexpr int kMostMissedAnswers = 5;
   const bool leaves = request.verb == "leave";
   const char* goes_on = leaves ? " The leave goes on; ask again with `fluxpgctl leave`."
                                : " See `fluxpgctl status` for the result.";
@@ -61,10 +63,12 @@ int follow(const Ask& ask, StatusRequest request) {
   while (true) {
     std::string why;
     const auto reply = ask(request, why);
-    if (!reply && (!began || ++silent >= 5))
-      return fail({kExitUnreachable, why + (began ? goes_on : "")});
+    if (!reply && !began)
+      return fail({kExitUnreachable, why});
+    silent = reply ? 0 : silent + 1;
+    if (silent >= kMostMissedAnswers)
+      return fail({kExitUnreachable, why + goes_on});
     if (reply) {
-      silent = 0;
       const bool over = reply->exit != daemon::kUnderWay;
       // As JSON, only the result is printed, so that the output is one object.
       if (over || (!request.json && reply->body != before))
@@ -93,8 +97,11 @@ int watch(const Ask& ask, bool json) {
             {kExitUnreachable,
              reply ? "fluxpgd's status is not understood: its version is another one." : why});
       }
-      if (!std::exchange(silent, true))
-        (json ? print(stderr, why) : tell(why));
+      if (!silent && json)
+        print(stderr, why);
+      if (!silent && !json)
+        tell(why);
+      silent = true;
     } else {
       std::vector<std::string> events =
           before ? changes(*before, *view) : std::vector<std::string>{summary(*view)};
@@ -119,10 +126,7 @@ int watch(const Ask& ask, bool json) {
 
 int compare_all(const Survey& survey, bool json) {
   if (json) {
-    std::string all;
-    for (const std::string& view : survey.json)
-      all += (all.empty() ? "" : ",\n") + view;
-    print(stdout, "[" + all + "]");
+    print(stdout, "[" + joined(survey.json, ",\n") + "]");
   } else if (!survey.views.empty()) {
     print(stdout, survey.views.front().app + ": " +
                       (agree(survey.views) ? "all nodes that answer agree" : "THE NODES DISAGREE") +

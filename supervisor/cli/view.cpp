@@ -60,8 +60,8 @@ void member_changes(const Member* before, const Member* after, const Decision& l
     out.push_back(name + " is alive");
   if (!now.live && old.live)
     out.push_back(name + " is dead" + because(now.note.empty() ? "it does not answer" : now.note));
-  const std::string was = old.role.empty() ? "none" : old.role,
-                    is = now.role.empty() ? "none" : now.role;
+  const std::string was = old.role.empty() ? "none" : old.role;
+  const std::string is = now.role.empty() ? "none" : now.role;
   if (was != is) {
     const std::string kind = is == "none" ? "remove" : is == "voter" ? "promote" : "add-learner";
     const bool decided = last.name == name && last.kind == kind;
@@ -196,7 +196,8 @@ std::string compare(const std::vector<View>& views) {
     for (const View* one : group)
       who.push_back(one->self);
     std::sort(who.begin(), who.end());
-    const std::string primary = primary_of(view), silent = list(names(view, false));
+    const std::string primary = primary_of(view);
+    const std::string silent = list(names(view, false));
     text += (text.empty() ? "" : "\n") + list(who) + "\n";
     text += "  " + std::string(view.has_majority() ? "HAS THE MAJORITY" : "no majority") + ": " +
             std::to_string(view.voters_live) + " of " + std::to_string(view.voters) +

@@ -35,7 +35,7 @@ PortStates try_ports(const std::vector<Endpoint>& endpoints) {
 }
 
 // What the daemon of another node has answered.
-struct Peer {
+struct DaemonAnswer {
   bool accepts_secret = false;
   bool has_other_secret = false;
   std::string silence;  // why there is no answer
@@ -56,14 +56,14 @@ std::optional<Duration> lead_of_clock(const cli::Answer& answer) {
                      .get<std::int64_t>());
 }
 
-std::map<std::string, Peer> ask_daemons(const daemon::Settings& settings,
-                                        const std::vector<std::string>& addresses) {
+std::map<std::string, DaemonAnswer> ask_daemons(const daemon::Settings& settings,
+                                                const std::vector<std::string>& addresses) {
   std::vector<net::CurveKeys> keys;
   for (const std::string& secret : settings.secrets) {
     if (const auto master = net::derive_master_key(secret, settings.app))
       keys.push_back(net::curve_keys(*master));
   }
-  std::map<std::string, Peer> peers;
+  std::map<std::string, DaemonAnswer> peers;
   if (keys.empty())
     return peers;
   cli::GossipClient client(keys, settings.app, cli::kPatienceOnFlux);
@@ -77,7 +77,7 @@ std::map<std::string, Peer> ask_daemons(const daemon::Settings& settings,
   for (std::size_t owed = 2 * addresses.size(); owed > 0 && cli::boot_now() < deadline;) {
     for (const cli::Answer& answer : client.collect(milliseconds(100))) {
       --owed;
-      Peer& peer = peers[answer.from.address];
+      DaemonAnswer& peer = peers[answer.from.address];
       peer.accepts_secret = peer.accepts_secret || answer.reply;
       peer.has_other_secret = peer.has_other_secret || answer.is_of_other_secret;
       peer.silence = answer.why;
@@ -92,7 +92,7 @@ std::map<std::string, Peer> ask_daemons(const daemon::Settings& settings,
 
 // etcd listens only on a member, or while the nodes found the cluster. They do that at the same
 // time.
-bool should_run_etcd(const Peer& peer, bool own_etcd_runs) {
+bool should_run_etcd(const DaemonAnswer& peer, bool own_etcd_runs) {
   if (!peer.view)
     return false;
   const auto is_its_member = [&peer](const cli::Member& member) {
@@ -149,8 +149,9 @@ void judge_ports(const daemon::Settings& settings, const std::string& address,
             (lacks_etcd ? ". It runs no etcd at present" : "")});
 }
 
-void judge_secrets(const daemon::Settings& settings, const std::map<std::string, Peer>& peers,
-                   const PortStates& states, const Tell& tell) {
+void judge_secrets(const daemon::Settings& settings,
+                   const std::map<std::string, DaemonAnswer>& peers, const PortStates& states,
+                   const Tell& tell) {
   std::vector<std::string> accepting;
   for (const auto& [address, peer] : peers) {
     if (peer.accepts_secret) {
@@ -191,7 +192,7 @@ void check_peers(daemon::Settings settings, const std::vector<std::string>& addr
   }
   auto tried = std::async(std::launch::async, try_ports, endpoints);
   continue_with(read_kept_secrets(settings), settings);
-  std::map<std::string, Peer> peers = ask_daemons(settings, addresses);
+  std::map<std::string, DaemonAnswer> peers = ask_daemons(settings, addresses);
   const PortStates states = tried.get();
 
   for (const std::string& address : addresses)

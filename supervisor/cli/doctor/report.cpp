@@ -125,8 +125,9 @@ Section outline_of_log(const std::string& program) {
       continue;
     // Patroni's heartbeats would displace all else.
     const std::string message = outline.substr(outline.find(' '));
-    if (std::exchange(previous, message) != message)
+    if (message != previous)
       section.lines.push_back(outline);
+    previous = message;
   }
   keep_last(section.lines, kLastLines);
   return section;

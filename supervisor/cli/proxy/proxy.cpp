@@ -111,12 +111,15 @@ Expected<Descriptor, std::string> listen_at(Endpoint& where) {
 }
 
 [[noreturn]] void tell_changes(const PrimaryFinder& finder) {
-  for (std::string told;; std::this_thread::sleep_for(milliseconds(250))) {
+  std::string told;
+  while (true) {
     const auto primary = finder.primary();
     const std::string state =
         primary ? "The primary is at " + to_text(*primary) + "." : finder.why_none();
-    if (std::exchange(told, state) != state)
+    if (state != told)
       cli::print(stderr, state);
+    told = state;
+    std::this_thread::sleep_for(milliseconds(250));
   }
 }
 

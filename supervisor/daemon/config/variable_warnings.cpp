@@ -58,8 +58,10 @@ std::string nearest(const std::string& name, const std::vector<std::string>& kno
     // Two edits turn a short name into another program's, unless letters are only swapped.
     const bool close =
         distance < 2 || candidate.size() > 9 || std::ranges::is_permutation(name, candidate);
-    if (distance < least && close)
-      best = candidate, least = distance;
+    if (distance < least && close) {
+      best = candidate;
+      least = distance;
+    }
   }
   return best;
 }

@@ -178,9 +178,10 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
   plain(out, "use_unix_socket", true);
   // Otherwise the node would stay down.
   plain(out, "remove_data_directory_on_rewind_failure", !in.keeps_data);
-  if (in.keeps_data)
-    plain(out, "use_pg_rewind", false),
-        plain(out, "remove_data_directory_on_diverged_timelines", false);
+  if (in.keeps_data) {
+    plain(out, "use_pg_rewind", false);
+    plain(out, "remove_data_directory_on_diverged_timelines", false);
+  }
   text(out, "custom_conf", in.postgresql_conf);
   {
     const Map basebackup(out, "basebackup");
