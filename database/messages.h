@@ -75,8 +75,7 @@ typedef enum {
   HANDOVER_MOVE = 'm',   // a client from another session; only the entries that differ
   // The same, but the session does not get the statements that it lacks. See "Deliveries" below.
   HANDOVER_PARTIAL_MOVE = 'p',
-  HANDOVER_FREE = 'f',   // the client has left
-  HANDOVER_ADOPT = 'a',  // only from 0.4.0: a login that fires no triggers
+  HANDOVER_FREE = 'f',  // the client has left
 
   // From the router to the standby, before each unit: the number of the lease's WAL receiver (8),
   // the position to replay (8), the microseconds to wait for it (4), a time of the primary's clock
@@ -86,7 +85,7 @@ typedef enum {
   HANDOVER_READ = 'r',
   // From the router to the primary: the position that local reads have shown (8).
   HANDOVER_AWAIT = 'w',
-  // The same, and then a CatchUpCause (1) and an update. A primary of 0.4.0 does not know it.
+  // The same, and then a CatchUpCause (1) and an update.
   HANDOVER_CATCH_UP = 'c',
 } HandoverKind;
 
@@ -118,8 +117,7 @@ typedef enum {
 } CatchUpCause;
 
 // The router gives a server the unnamed statement that the other server has parsed. A Parse of this
-// text goes ahead, and neither gets an answer. With 0.4.0, the text is the statement's last line
-// instead, where current_query() shows it.
+// text goes ahead, and neither gets an answer.
 #define PARSED_AGAIN PRIVATE_QUERY "again"
 
 // The router asks the primary for a lease with this query. The name of its standby follows.
@@ -152,7 +150,7 @@ typedef enum {
   REPORT_DROP = 'd',    // the key of an entry that the client no longer has
   REPORT_STATUS = 's',  // one of the texts STATUS_* below
   REPORT_END = 'x',     // the session ends, through no fault of its client
-  // At its start: the session takes HANDOVER_PARTIAL_MOVE. One of 0.4.0 does not.
+  // At its start. Only a pool of 0.6.0 reads it, and makes no partial move without it.
   REPORT_TAKES_PARTIAL = 'a',
   REPORT_NEED = 'n',  // the key of a statement, or none for all that the session lacks
   // The next client needs a handover even if it has the same state, so that caches are dropped.
@@ -161,8 +159,9 @@ typedef enum {
   // For the router.
   REPORT_TICKET = 't',  // the ticket
   // The reason for a refusal, as "code: sentence". Then a ReadVerdict (1), a position that covers
-  // what the session has shown (8), the digest of its settings (8), whether it knows
-  // HANDOVER_CATCH_UP (1), whether it has all of its client's statements (1), and the time (8).
+  // what the session has shown (8), the digest of its settings (8), the number 1 (1), whether it
+  // has all of its client's statements (1), and the time (8). Only a router of 0.6.0 reads that 1,
+  // and sends no HANDOVER_CATCH_UP without it.
   REPORT_READ = 'r',
   // From the standby, if a unit leaves a transaction open: the milliseconds until a timeout ends
   // it, or 0 (4), whether it has locked a table (1), and its record.
@@ -202,10 +201,9 @@ typedef enum {
 
 typedef enum {
   LEASE_GRANTED = 'y',
-  LEASE_OFF = 'o',            // the primary has no LOCAL_READS
-  LEASE_ALONE = 'a',          // its commits wait for no standby
-  LEASE_OLDER_STANDBY = 'v',  // a standby would not wait out the lease if it were promoted
-  LEASE_NO_STREAM = 's',      // this standby does not stream from it
-  LEASE_SLOW = 'l',           // the standbys have not confirmed the lease in time
-  LEASE_BARRED = 'b',         // this standby has lately delayed a commit
+  LEASE_OFF = 'o',        // the primary has no LOCAL_READS
+  LEASE_ALONE = 'a',      // its commits wait for no standby
+  LEASE_NO_STREAM = 's',  // this standby does not stream from it
+  LEASE_SLOW = 'l',       // the standbys have not confirmed the lease in time
+  LEASE_BARRED = 'b',     // this standby has lately delayed a commit
 } LeaseVerdict;

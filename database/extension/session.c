@@ -15,7 +15,6 @@
 
 #include "access/xact.h"
 #include "commands/event_trigger.h"
-#include "common/string.h"
 #include "libpq/pqformat.h"
 #include "replication/walsender.h"
 #include "storage/pmsignal.h"
@@ -209,7 +208,7 @@ static bool is_parsed_again(void) {
     return false;
   const bool was_announced = parses_again;
   parses_again = strcmp(debug_query_string, PARSED_AGAIN) == 0;
-  return was_announced || pg_str_endswith(debug_query_string, PARSED_AGAIN);
+  return was_announced || parses_again;
 }
 
 // Does what must come before the message. Returns true if it is to be sent.
@@ -303,9 +302,8 @@ static SessionKind kind_of_session(Port* port) {
     return SESSION_DIRECT;
   const char* keep = take_startup_parameter(port, STARTUP_KEEP);
   if (keep == NULL)
-    ereport(FATAL, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-            errmsg("this pool works as those of fluxpg 0.3.0 do, which the primary no longer "
-                   "serves; update by way of 0.4.0"));
+    ereport(FATAL, errcode(ERRCODE_PROTOCOL_VIOLATION),
+            errmsg("the login of a pool lacks the parameter " STARTUP_KEEP));
   return strcmp(keep, KEEP_ROUTED) == 0 ? SESSION_ROUTED : SESSION_POOLED;
 }
 

@@ -118,7 +118,7 @@
   test: router_test LocalState.StatementWithoutRoomIsPreparedAtThePrimary
   changes:
     - file: database/router/core/dispatcher.cpp
-      text: 'return `fits` ? Bytes() : REASON_LACKS_ENTRIES;'
+      text: state.has_room_for(outcome.changes.size(), outcome.changed_bytes)
       becomes: true
 
 - name: prepares-taken-name
@@ -150,7 +150,7 @@
   test: router_test Transactions.FailAtThePrimaryAfterACancel
   changes:
     - file: database/router/core/dispatcher.cpp
-      text: if (has_effect && `primary.knows_catch_up()`)
+      text: if (`has_effect`)
       becomes: false
 
 - name: never-times-out

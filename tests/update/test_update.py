@@ -1,15 +1,12 @@
 """Updates clusters of the last release to this checkout's image, as docs/tasks/update.md describes it."""
 import concurrent.futures
 import re
-import socket
 
 import pytest
 
-from releases import LAST_RELEASE, RELEASES, released_image
+from releases import LAST_RELEASE, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
-from symptoms import wait_for_condition
 from waiting import wait_until
-from wire import Refused, Wire
 
 FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, %s) n"
 CHECKSUM = "SELECT md5(string_agg(text, '' ORDER BY n)) FROM filled"
@@ -133,26 +130,3 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
     for node in (first, second):
         update(node, old)
         assert_whole(cluster, writer)
-
-
-@pytest.mark.weekly
-@pytest.mark.alone  # it compiles two releases
-def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, image):
-    """Neither pool serves a client at the primary of the other release, because clients would get each other's state."""
-    def assert_refused(node):
-        with pytest.raises(Refused, match="by way of 0.4.0"):
-            wait_until("its pool listens", lambda: socket.create_connection((node.address, 6432), 5).close() is None)
-            Wire(node.address, 6432, node.env["POSTGRES_SUPERUSER_PASSWORD"], user="postgres", database="template1").sql("SELECT")
-
-    cluster = make_cluster(image=released_image(RELEASES["0.3.0"]))
-    primary, writer = cluster.wait_healthy(), cluster.writer()
-    early, other = cluster.standbys()
-    update(early, image)
-    wait_for_condition(early, "node-too-old", primary.name, "by way of 0.4.0")
-    assert early.ctl("switchover", early.name).returncode != 0 and cluster.primary() is primary
-    assert_refused(early)
-    assert cluster.switch_over(early) is early
-    cluster.wait_streaming()
-    assert_refused(other)
-    update(early, released_image(RELEASES["0.4.0"]))
-    assert_whole(cluster, writer)

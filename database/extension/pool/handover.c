@@ -190,11 +190,9 @@ void take_pool_handover(HandoverKind kind, StringInfo message) {
       statements_end_move(kind == HANDOVER_PARTIAL_MOVE);
       break;
     case HANDOVER_LOGIN:
-    case HANDOVER_ADOPT:
       clear_state();
       take_entries(message);
-      if (kind == HANDOVER_LOGIN)
-        announce_login();
+      announce_login();
       break;
     default:
       elog(ERROR, "the pool has sent a handover of the unknown kind %d", kind);

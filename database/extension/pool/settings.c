@@ -8,8 +8,8 @@
 // The entry is a list of settings as setting_entry.c writes them, and a seal.
 //
 // An extension's settings exist only once its library is loaded. So the list also names those
-// libraries. Each has the form of a setting without values, which a server of 0.4.0 passes over.
-// So have the ids of the client's roles, because another role can get the name of one.
+// libraries. Each has the form of a setting without values. So have the ids of the client's roles,
+// because another role can get the name of one.
 //
 // Comparing all settings takes longer than a short query. So that is only done after a statement or
 // a function that can change one.

@@ -11,8 +11,6 @@
 #include "access/xlog.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
-#include "replication/walsender.h"
-#include "replication/walsender_private.h"
 #include "tcop/tcopprot.h"
 #include "utils/timestamp.h"
 
@@ -27,26 +25,6 @@
 #include "database/extension/reads/settings_digest.h"
 
 static const PQcommMethods* socket_below;
-
-static bool is_sender_with_number(int pid) {
-  for (int i = 0; i < MaxBackends; i++) {
-    if (pid_of_process(i) == pid && pg_atomic_read_u64(&leases->processes[i].receiver) != 0)
-      return true;
-  }
-  return false;
-}
-
-// A standby that sends no number does not know of leases, and would not wait for their end.
-static bool has_older_standby(void) {
-  for (int i = 0; i < max_wal_senders; i++) {
-    const volatile WalSnd* sender = &WalSndCtl->walsnds[i];
-    const int pid = sender->pid;
-    const bool is_synchronous = pid != 0 && sender->sync_standby_priority > 0;
-    if (is_synchronous && !is_sender_with_number(pid))
-      return true;
-  }
-  return false;
-}
 
 // A sender may outlast its connection, beside the next one. So the one that has come furthest is
 // taken. False if there is none.
@@ -125,8 +103,6 @@ static LeaseVerdict grant(const char* name, Lease* lease) {
   // Otherwise another node could become the primary without the empty record.
   if (!has_quorum())
     return LEASE_ALONE;
-  if (has_older_standby())
-    return LEASE_OLDER_STANDBY;
   if (!confirm_lease(lease, asked + LATE_AFTER))
     return LEASE_SLOW;
   lease->until = asked + LEASE_LASTS;

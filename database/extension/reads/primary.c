@@ -20,13 +20,12 @@
 #include "database/extension/reads/tickets.h"
 
 void report_read(ReadVerdict verdict, const char* reason, XLogRecPtr shown, uint64 digest) {
-  const bool knows_catch_up = true;
   StringInfoData value;
   initStringInfo(&value);
   pq_sendbyte(&value, verdict);
   pq_sendint64(&value, shown);
   pq_sendint64(&value, digest);
-  pq_sendbyte(&value, knows_catch_up);
+  pq_sendbyte(&value, 1);  // for a router of 0.6.0: see REPORT_READ
   pq_sendbyte(&value, has_all_statements());
   pq_sendint64(&value, time_for_router());
   report(REPORT_READ, reason == NULL ? "" : reason, &value);

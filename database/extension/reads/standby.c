@@ -186,7 +186,7 @@ static void report_cursors(void) {
 }
 
 void standby_report_state(void) {
-  // Without SET, a query changes no setting. The primary may then be one that takes no catch-up.
+  // Without SET, a query changes no setting.
   const bool has_settings = present_scope() <= SCOPE_QUERIES || settings_report();
   statements_report();
   const bool has_sequences = sequences_report();

@@ -7,7 +7,7 @@
 #include "direct_tls.h"
 
 // AS_NODE and AS_POOL of the contract, each behind its length. With the last one, that HAProxy
-// leaves the handshake to PostgreSQL. One of 0.5.0 answers it itself.
+// leaves the handshake to PostgreSQL.
 static const unsigned char protocols[] = "\006fluxpg\015fluxpg-pooled\012postgresql";
 
 // Each session reads the files again, so new ones need no reload.

@@ -116,7 +116,7 @@ void write_move(PktBuf* to, PgSocket* client) {
   if (has_same_state && !server->session.has_caches)
     return;
 
-  const bool is_partial = server->session.takes_partial && missing_bytes > MOST_BYTES_AHEAD;
+  const bool is_partial = missing_bytes > MOST_BYTES_AHEAD;
   begin_handover(to, server, is_partial ? HANDOVER_PARTIAL_MOVE : HANDOVER_MOVE);
   give_missing(to, server, wanted->others);
   take_others_away(to, client, there->others);

@@ -10,9 +10,7 @@ bool session_take_client(PgSocket* server, PgSocket* client) {
   client->session.is_arriving = server->session.keeps;
   if (server->session.keeps || !client->session.keeps)
     return true;
-  disconnect_client_sqlstate(client, true, "57P03",
-                             "the primary lacks fluxpg's module, or runs a release before 0.4.0; "
-                             "update by way of 0.4.0");
+  disconnect_client_sqlstate(client, true, "57P03", "the primary lacks fluxpg's module");
   return false;
 }
 

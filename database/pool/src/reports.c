@@ -108,9 +108,6 @@ bool session_take_report(PgSocket* server, PktHdr* pkt) {
       if (!take_end(server))
         return false;
       break;
-    case REPORT_TAKES_PARTIAL:
-      server->session.takes_partial = true;
-      break;
     case REPORT_CACHES:
       server->session.has_caches = true;
       break;

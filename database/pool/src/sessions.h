@@ -61,7 +61,6 @@ struct Session {
   // Only of a server.
   struct Direct* direct;  // NULL if HAProxy or the router carries it
   enum SessionStatus status;
-  bool takes_partial;   // it knows HANDOVER_PARTIAL_MOVE
   bool has_caches;      // it has sent REPORT_CACHES since its last handover
   bool is_named;        // its present client was told its process id
   bool may_owe_answer;  // a COPY has failed: see copy.c

@@ -72,13 +72,12 @@ Bytes Dispatcher::why_not_node(const Now& now, const Unit& unit) {
 }
 
 Bytes Dispatcher::why_not_client(TimePoint now, const Unit& unit, Bytes messages) const {
-  // A primary of 0.4.0 names none. It may acknowledge a new password that the standby lacks.
-  const bool knows_defaults = permit_.defaults != 0;
   if (purpose_ == Purpose::kLookups)
-    return knows_defaults ? Bytes() : REASON_OTHER_DEFAULTS;
+    return {};
   if (primary.ticket().empty())
     return reason::kNewSession;
-  if (unit.changes_state && !(knows_defaults && primary.knows_catch_up()))
+  // Just after a reload, the primary names no defaults.
+  if (unit.changes_state && permit_.defaults == 0)
     return REASON_OTHER_DEFAULTS;
   if (is_daemon_)
     return reason::kProtocol;
@@ -233,15 +232,6 @@ bool Dispatcher::take_from_primary(TimePoint now, const Message& message) {
 
 // ---- After a unit on the standby ----
 
-// A query can change the state without its text telling.
-Bytes Dispatcher::why_not_outcome(const Outcome& outcome) const {
-  const bool has_changed = !outcome.changes.empty() || !outcome.transaction.empty();
-  if ((has_changed || unit_.changes_state) && !primary.knows_catch_up())
-    return REASON_OTHER_DEFAULTS;
-  const bool fits = state.has_room_for(outcome.changes.size(), outcome.changed_bytes);
-  return fits ? Bytes() : REASON_LACKS_ENTRIES;
-}
-
 void Dispatcher::take_transaction(TimePoint now, Outcome& outcome) {
   if (state.transaction.empty())
     began_ = sent_at_;
@@ -316,8 +306,8 @@ std::size_t Dispatcher::finish(const Now& now, Outcome outcome, Bytes input, std
   if (outcome.kind != Outcome::Kind::kAnswered) {
     remember(now.boot, outcome, messages);
     choose_primary(outcome.reason);
-  } else if (const Bytes why = why_not_outcome(outcome); !why.empty()) {
-    choose_primary(why);
+  } else if (!state.has_room_for(outcome.changes.size(), outcome.changed_bytes)) {
+    choose_primary(REASON_LACKS_ENTRIES);
   } else {
     accept(now, outcome, messages);
     to_pool += outcome.answer;
@@ -347,7 +337,7 @@ std::optional<std::size_t> Dispatcher::cancel(std::string& to_pool) {
     return std::nullopt;
   }
   const bool has_effect = unit.changes_state || !state.transaction.empty();
-  if (has_effect && primary.knows_catch_up()) {
+  if (has_effect) {
     primary.catch_up(CATCH_UP_FOR_CANCEL);
     choose_primary(reason::kCancelled);
     return 0;

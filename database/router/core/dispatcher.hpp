@@ -52,7 +52,6 @@ class Dispatcher {
   Bytes hold(TimePoint now, Duration longest, Bytes why);
   Bytes why_not_node(const Now& now, const Unit& unit);
   Bytes why_not_client(TimePoint now, const Unit& unit, Bytes messages) const;
-  Bytes why_not_outcome(const Outcome& outcome) const;
 
   bool awaits_lock_holders(TimePoint now, Bytes input);
   void accept(const Now& now, Outcome& outcome, Bytes messages);

@@ -30,8 +30,6 @@ Bytes sentence_for(char verdict) {
       return "LOCAL_READS is off on the primary";
     case LEASE_ALONE:
       return "commits wait for no standby";
-    case LEASE_OLDER_STANDBY:
-      return "a standby runs an older version of fluxpg";
     case LEASE_NO_STREAM:
       return "its standby does not stream from the primary";
     case LEASE_BARRED:
@@ -127,8 +125,6 @@ void Lease::take_message(const Now& now, const Message& message) {
     if (report.letter() == REPORT_LEASE)
       take_answer(now, report);
   } else if (message.type == kReadyForQuery) {
-    if (!questions_.front().has_answer)
-      refuse(now, "the primary runs an older version of fluxpg", kAfterRefusal);
     questions_.pop_front();
   }
 }
@@ -150,8 +146,7 @@ void Lease::from_primary(const Now& now, Bytes bytes) {
 
 void Lease::take_answer(const Now& now, Reader answer) {
   assert(!questions_.empty());
-  Question& question = questions_.front();
-  question.has_answer = true;
+  const Question& question = questions_.front();
   answer.text();
   const char verdict = answer.letter();
   const std::uint64_t receiver = answer.number(8);
@@ -160,9 +155,8 @@ void Lease::take_answer(const Now& now, Reader answer) {
   const std::uint64_t reload = answer.number(8);
   if (std::exchange(last_reload_, reload) != reload)
     ++reloads_;
-  const bool is_of_0_4_0 = answer.rest().empty();
   held_.defaults = answer.number(8);
-  has_reloaded_ = held_.defaults == 0 && !is_of_0_4_0;
+  has_reloaded_ = held_.defaults == 0;
   if (verdict != LEASE_GRANTED) {
     refuse(now, sentence_for(verdict), verdict == LEASE_SLOW ? Duration{} : kAfterRefusal);
     return;

@@ -59,7 +59,6 @@ class Lease {
   struct Question {
     Now asked;
     std::uint64_t shown_since = 0;  // the latest position that the primary has shown since
-    bool has_answer = false;
   };
   TimePoint waits_since(TimePoint now) const;
   void log_in(const Now& now);

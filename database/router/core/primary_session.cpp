@@ -7,7 +7,6 @@
 // that the standby has shown, and gets the client's new entries, transaction and unnamed statement.
 #include "database/router/core/primary_session.hpp"
 
-#include <cassert>
 #include <utility>
 
 #include "database/router/core/reasons.hpp"
@@ -51,7 +50,6 @@ void PrimarySession::catch_up(CatchUpCause cause) {
     begin_handover(link.out, HANDOVER_AWAIT).number(*awaited_, 8);
     return;
   }
-  assert(knows_catch_up_);
   if (!state_.transaction.empty())
     status_ = kInTransaction;
   Writer handover = begin_handover(link.out, HANDOVER_CATCH_UP);
@@ -85,10 +83,8 @@ void PrimarySession::send(const Message& message) {
   if (must_catch_up(message))
     catch_up(CATCH_UP_FOR_UNIT);
   if (use_by(message).needs_unnamed() && unnamed_ == Unnamed::kMissing) {
-    if (!state_.unnamed.empty() && knows_catch_up_)
+    if (!state_.unnamed.empty())
       parse_again(link.out, state_.unnamed);
-    else if (!state_.unnamed.empty())
-      parse_again_for_0_4_0(link.out, state_.unnamed);
     unnamed_ = Unnamed::kParsedAgain;
   }
   if (message.type == kSync && unnamed_ == Unnamed::kParsedAgain)
@@ -218,17 +214,15 @@ bool PrimarySession::received(TimePoint now, const Message& message) {
 void PrimarySession::take_verdict(TimePoint now, Bytes why, Reader parts) {
   has_reported_ = true;
   keeps_client_.clear();
-  // A primary of 0.4.0 names no reason.
+  // A report within a statement or a transaction names no reason.
   if (parts.letter() != READ_ALLOWED)
     keeps_client_ = why.empty() ? REASON_PINNED : why.substr(0, kLongestText);
   lease_.primary_showed(parts.number(8));
   digest_ = parts.number(8);
   reloads_followed_ = reloads_when_sent_;
-  if (parts.number(1) != 0)
-    knows_catch_up_ = true;
+  parts.bytes(1);  // only a router of 0.6.0 reads it
   if (parts.number(1) != 0)
     state_.primary_has_all_statements();
-  // A primary of 0.5.0 names none, which counts as long ago.
   lease_.primary_told_time(now, PrimaryClock::time_of_day(parts.number(8)));
 }
 

@@ -28,8 +28,6 @@ class PrimarySession {
   bool is_in_transaction() const { return status_ != kNoTransaction; }
   // True if a message of this type makes the client wait for a further round trip.
   bool begins_round_trip(char type) const;
-  // False for a primary of 0.4.0, and until the session has had a client.
-  bool knows_catch_up() const { return knows_catch_up_; }
   // Why the present client must stay here, or empty. The second also asks what only a lease tells.
   Bytes why_it_keeps_client() const { return keeps_client_; }
   Bytes why_not_now() const;
@@ -84,7 +82,6 @@ class PrimarySession {
   // From its last REPORT_READ. Without one, it gives no leases, and takes no handover of the
   // router.
   bool has_reported_ = false;
-  bool knows_catch_up_ = false;
   std::string keeps_client_;
   std::uint64_t digest_ = 0;
   // Lease::reloads() when the session last left its idle state, and the value that the client's

@@ -119,17 +119,6 @@ void parse_again(std::string& to, Bytes parse) {
   to += parse;
 }
 
-void parse_again_for_0_4_0(std::string& to, Bytes parse) {
-  assert(parse.size() >= kHeader && parse[0] == kParse);
-  Reader parts(parse.substr(kHeader));
-  const Bytes name = parts.text();
-  const Bytes text = parts.text();
-  Writer message(to, kParse);
-  message.text(name);
-  message.bytes(text).text("\n" PARSED_AGAIN);
-  message.bytes(parts.rest());
-}
-
 void Link::open() {
   number = ++opened_;
   out.clear();

@@ -86,7 +86,6 @@ void write_entry(Writer& handover, const Entry& entry);
 
 // Appends this Parse message in a form that gets no answer.
 void parse_again(std::string& to, Bytes parse);
-void parse_again_for_0_4_0(std::string& to, Bytes parse);
 
 // A connection that the core opens and closes.
 struct Link {

@@ -11,7 +11,6 @@
 
 #define SEAL_SIZE 32
 
-// HMAC fills its key up with zeros. So the kind 0 gives the seals of 0.4.0, whose key has no kind.
 static void make_seal(SealKind kind, const StringInfoData* state, uint8 result[SEAL_SIZE]) {
   struct {
     char secret[MOCK_AUTH_NONCE_LEN];

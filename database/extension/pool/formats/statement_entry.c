@@ -7,7 +7,7 @@
 //   the number of columns (4), or NO_ROWS; and of each the name, type (4), modifier (4) and
 //   collation (4)
 //   how each column is stored: its length (2), whether by value (1), its alignment (1) and its
-//   storage (1). An entry of 0.4.0 lacks this part.
+//   storage (1)
 //
 // A restored statement is only parsed. It is marked as outdated, so PostgreSQL analyses it when it
 // is next used, as it does after a migration. If its columns are then no longer those that the
@@ -23,8 +23,6 @@
 #include "tcop/tcopprot.h"
 #include "tcop/utility.h"
 #include "utils/guc.h"
-#include "utils/lsyscache.h"
-#include "utils/syscache.h"
 
 #include "database/extension/common/connection.h"
 #include "database/extension/common/majors.h"
@@ -99,18 +97,6 @@ static void take_storage(Form_pg_attribute column, StringInfo entry) {
   column->attstorage = (char)pq_getmsgbyte(entry);
 }
 
-// For an entry of 0.4.0. If the type cannot be looked up, the column gets one that no query has, so
-// PostgreSQL will refuse the statement.
-static void look_up_storage(Form_pg_attribute column) {
-  if (!IsTransactionState() ||
-      !SearchSysCacheExists1(TYPEOID, ObjectIdGetDatum(column->atttypid))) {
-    column->atttypid = UNKNOWNOID;
-    return;
-  }
-  get_typlenbyvalalign(column->atttypid, &column->attlen, &column->attbyval, &column->attalign);
-  column->attstorage = get_typstorage(column->atttypid);
-}
-
 TupleDesc take_columns(StringInfo entry) {
   const int count = (int)pq_getmsgint(entry, 4);
   if (count < 0 || count > MaxTupleAttributeNumber)
@@ -125,12 +111,8 @@ TupleDesc take_columns(StringInfo entry) {
     column->atttypmod = (int32)pq_getmsgint(entry, 4);
     column->attcollation = pq_getmsgint(entry, 4);
   }
-  const bool has_storage = entry->cursor < entry->len;
   for (int i = 0; i < count; i++) {
-    if (has_storage)
-      take_storage(TupleDescAttr(columns, i), entry);
-    else
-      look_up_storage(TupleDescAttr(columns, i));
+    take_storage(TupleDescAttr(columns, i), entry);
     finish_column(columns, i);
   }
   return columns;

@@ -83,7 +83,7 @@ struct Bench {
     const auto time = static_cast<std::uint64_t>((now.wall + clock_ahead).time_since_epoch() / std::chrono::microseconds(1));
     Writer answer(bytes, 'k');
     answer.text("l").letter(verdict).number(kReceiver, 8).number(position, 8).number(time, 8).number(reload, 8);
-    if (defaults) answer.number(*defaults, 8);
+    answer.number(defaults, 8);
     node.lease.from_primary(now, bytes + ready());
   }
   // True if the unit went to the standby.
@@ -100,8 +100,8 @@ struct Bench {
   }
 
   Now now{TimePoint(minutes(10)), {}, WallPoint(minutes(20))};
-  std::uint64_t reload = 0;                   // that the next grant names
-  std::optional<std::uint64_t> defaults = 9;  // a primary of 0.4.0 names none
+  std::uint64_t reload = 0;    // that the next grant names
+  std::uint64_t defaults = 9;  // their digest in the next grant
   Node node;
   Session session{node};
 };

@@ -44,13 +44,6 @@ TEST_F(Leases, AreNotUsedWithAWrongClock) {
   }
 }
 
-TEST_F(Leases, OlderPrimaryGivesNone) {
-  pass(seconds(1));
-  node.lease.from_primary(now, message('I') + ready());
-  EXPECT_FALSE(node.lease.permit(now.boot));
-  EXPECT_EQ(node.lease.why_not(now.boot), "the primary runs an older version of fluxpg");
-}
-
 TEST_F(Leases, AreOnlyHeldForReaders) {
   for (int i = 0; i < 299; ++i) pass(milliseconds(200)), grant(100);
   EXPECT_TRUE(node.lease.permit(now.boot));

@@ -105,9 +105,9 @@ TEST_F(LocalState, CursorOfAClientThatHasMovedPinsNoSession) {
   EXPECT_EQ(session.primary().out, handover('m'));
 }
 
-TEST_F(LocalState, StaysAtAnOlderPrimary) {
+TEST_F(LocalState, StaysAtAPrimaryThatNamesNoDefaults) {
   pass(milliseconds(200));
-  defaults.reset();
+  defaults = 0;
   grant(100);
   EXPECT_TRUE(runs_here(query("SELECT 1")));
   EXPECT_FALSE(goes_here(query("BEGIN")));
