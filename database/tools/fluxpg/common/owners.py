@@ -1,8 +1,5 @@
 """Lets the code in a database run with its owner's rights, although a superuser loads the rows: see database/extension/owners_rights.c."""
-import sys
 from collections.abc import Mapping
-
-from psycopg2.errorcodes import UNDEFINED_FILE
 
 from ..contract import OWNERS_LIBRARY
 from .session import Session
@@ -17,15 +14,9 @@ INSERT INTO pg_shdepend SELECT d.oid, 'pg_extension'::regclass, extension, 0, 'p
 FROM given, pg_database d WHERE datname = current_database() AND extowner >= 16384"""
 
 
-def protect(session: Session) -> str:
-    """Returns what does the same in PGOPTIONS. That is nothing for a primary that still runs 0.5.0."""
-    error = session.attempt(f"LOAD '{OWNERS_LIBRARY}'")
-    if not error:
-        return OPTION
-    if error.pgcode != UNDEFINED_FILE:
-        raise error
-    print("warning: the primary has an older release, so the database's functions run as a superuser", file=sys.stderr)
-    return ""
+def protect(session: Session) -> None:
+    """OPTION does the same in PGOPTIONS."""
+    session.rows("LOAD %s", OWNERS_LIBRARY)
 
 
 def give_extensions(session: Session, owners: Mapping[str, str]) -> None:

@@ -7,7 +7,7 @@ from ..common.session import Session
 from ..contract import IMPORT_RECORD, IMPORT_SUBSCRIPTION, IMPORTED
 
 ROLE = "fluxpg_import"  # its comment holds the progress, so that this is replicated
-# Release 0.3.0 knows no other fields in that comment.
+# Release 0.6.0 refuses other fields in that comment, so the rest has roles of its own.
 SCHEMA_ROLE = "fluxpg_import_schema"  # the digests that are no longer those of the copy
 ARRIVED_ROLE = "fluxpg_import_arrived"  # up to when the source's changes have arrived
 TABLES_ROLE = "fluxpg_import_tables"  # the versions of tables that are no longer those of the copy
@@ -24,7 +24,6 @@ class Record(NamedTuple):
     renamed: dict[str, str]
     slot: str = ""  # empty: the source is not followed
     schema: dict[str, str] = {}
-    views: dict[str, str] = {}  # only release 0.3.0 reads it, and refreshes those that are missing
     memberships: list[list[Any]] = []
     is_exact: bool = False  # see schema.digests
     moment: str = ""  # of the copy, by the source's clock

@@ -9,7 +9,6 @@ from collections.abc import Iterator
 import psycopg2
 from psycopg2.errorcodes import INSUFFICIENT_PRIVILEGE
 
-from ..common import owners
 from ..common.errors import Failed
 from ..common.session import Session, identifier
 from ..common.text import some
@@ -111,7 +110,6 @@ def require_computable(primary: Server) -> None:
         stale = [index for index in indexes.stale(session) if index.users_functions]
         if not stale:
             continue
-        owners.protect(session)
         writers = Writers(session)
         usual_paths = list(dict.fromkeys(path for _, path in writers.usual_pins.values()))
         for index in stale:

@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .. import contract
-from ..common import cluster, owners
+from ..common import cluster
 from ..common.errors import Failed
 from ..common.session import Session
 from . import programs
@@ -24,9 +24,8 @@ class Server(NamedTuple):
     password: str | None = None
 
     def session(self, database: str = "postgres") -> Session:
-        # Another node may run an older release, which lacks that library. Load it before any of the database's code runs there.
-        options = programs.SESSION.replace(owners.OPTION, "") if self.password else programs.SESSION
-        session = Session(host=self.host, port=self.port, password=self.password, dbname=database, connect_timeout=10, options=options)
+        session = Session(host=self.host, port=self.port, password=self.password, dbname=database, connect_timeout=10,
+                          options=programs.SESSION)
         session.configure({"lock_timeout": "5s"})
         return session
 

@@ -78,7 +78,8 @@ class Reviving:
         loader = Loader(self.programs, self.folder / self.database.file, side, side, self.beat, _failure)
         loader.database(Side(OPTIONS, server.environment(beside)))
         with server.session(name) as target:
-            loader = loader._replace(target=side.with_settings(owners.protect(target), habits.as_options(target, target)))
+            owners.protect(target)
+            loader = loader._replace(target=side.with_settings(owners.OPTION, habits.as_options(target, target)))
             self.refused = loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
             with pinning.temporarily(target):  # a dump of 0.5.0 names fewer
                 self.refused += loader.rows_of_archive(target, tables)

@@ -118,7 +118,8 @@ class Loading:
             loader.dump_definitions()
             loader.database(self._side("postgres"))
             with self._session(self.live, self.temporary) as target:
-                side = loader.target.with_settings(owners.protect(target), habits.as_options(source, target))
+                owners.protect(target)
+                side = loader.target.with_settings(owners.OPTION, habits.as_options(source, target))
                 remarks += self._load(loader._replace(target=side), source, target, tables)
                 remarks.append(self._compare(source, target))
         return remarks

@@ -1,5 +1,6 @@
 """What a primary sends again, when it makes a backup, and what `status` claims."""
 import json
+import pathlib
 
 import pytest
 
@@ -10,6 +11,7 @@ from fluxpg.backup.settings import Settings
 from fluxpg.common.report import Report
 from notation import backup, forks, segments, store
 
+SAMPLES = pathlib.Path(__file__).resolve().parents[4] / "compatibility/samples"
 OWN = Settings("shop", "", every=5000, full_every=50000)
 WELL = status.Facts(3000, Coverage((backup("1:2"),), "", (), False), 30, 3000)
 
@@ -75,13 +77,24 @@ def test_a_standby_dates_an_old_report():
     assert [condition.subject for condition in service.repeated(told, 1000).conditions] == ["no-report"]
 
 
-def test_nodes_of_the_last_release_share_the_report():
-    told = peers.Told("a", 5, Report([peers.failure("gap", "a gap"), outside.BESIDE], "well", figures={"newest": 7}))
-    value = json.loads(json.dumps(peers.to_value(told)))
-    assert peers.from_value(value) == told
-    older = {"node": "a", "at": 5, "lines": ["well", "a gap"], "figures": {"newest": 7}, "held_back": outside.BESIDE.text}
-    assert older.items() <= value.items()
-    assert peers.from_value(older).report == told.report._replace(conditions=[peers.failure("1", "a gap"), outside.BESIDE])
+def test_nodes_share_the_report_through_etcd(monkeypatch):
+    etcd = {}
+    monkeypatch.setattr(peers, "tell", lambda _: None)
+    monkeypatch.setattr(peers.cluster, "patroni", lambda: {"name": "a"})
+    monkeypatch.setattr(peers.cluster, "put", etcd.__setitem__)
+    monkeypatch.setattr(peers.cluster, "get", etcd.get)
+    said = Report([peers.failure("gap", "a gap"), outside.BESIDE], "well", figures={"newest": 7})
+    told = peers.tell_all(OWN, said)
+    assert peers.last_told(OWN) == peers.Told("a", told.at, said)
+    assert "conditions" in json.loads(etcd["/fluxpg/shop/backups"]), "0.6.0 reads no value without it"
+
+
+@pytest.mark.parametrize("sample", sorted(SAMPLES.glob("*/etcd/healthy.json")), ids=lambda sample: sample.parts[-3])
+def test_report_that_a_release_has_left_in_etcd_opens(monkeypatch, sample):
+    etcd = json.loads(sample.read_text())
+    monkeypatch.setattr(peers.cluster, "get", etcd.get)
+    told = peers.last_told(OWN)
+    assert (told is not None and told.node.startswith("node-")) == ("/fluxpg/shop/backups" in etcd)
 
 
 @pytest.mark.parametrize("error, problem", [(Busy("locked"), ""), (Failed("no space"), "no space")])
