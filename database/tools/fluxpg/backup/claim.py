@@ -31,9 +31,9 @@ class Claim(NamedTuple):
     # The restore points from which a restored cluster has become the writer. They outlast a change of the writer, so that a RESTORE
     # that was left in the variables does not undo that cluster's commits.
     restore_points: tuple[str, ...] = ()
-    # For restore points: the first timeline of the last cluster that was restored to it; 0: that cluster was upgraded since.
+    # For each restore point: the first timeline of the last cluster that was restored to it; 0: that cluster was upgraded since.
     first_timelines: Mapping[str, int] = {}
-    # See eras.py. Release 0.4.0 drops them.
+    # See eras.py.
     eras: tuple[Era, ...] = ()
     # The name of the node that has renewed it last.
     by: str = ""
@@ -115,19 +115,9 @@ def taken(claim: Claim | None, cluster: str, now: float, may_return: bool) -> Cl
                  first_timelines=claim.first_timelines)
 
 
-def noted_as(claim: Claim, restore_point: str) -> str:
-    """The last entry of `restore_points` that means `restore_point`, or an empty text.
-
-    Release 0.4.0 has kept a slash at the end of RESTORE_FROM.
-    """
-    return next((each for each in reversed(claim.restore_points) if restore_point in (each, each.rstrip("/"))), "")
-
-
 def has_backup_since(claim: Claim, restore_point: str, timelines: Iterable[int]) -> bool:
-    """True if one of the backups with these timelines was made after the restore to `restore_point`.
-
-    Release 0.4.0 has not noted `first_timelines`.
-    """
-    if claim.first_timelines.get(restore_point) == 0:  # that cluster was upgraded since, so the timelines say nothing
+    """True if one of the backups with these timelines was made after the restore to `restore_point`."""
+    first = claim.first_timelines[restore_point]
+    if first == 0:  # that cluster was upgraded since, so the timelines say nothing
         return True
-    return any(timeline >= claim.first_timelines.get(restore_point, 0) for timeline in timelines)
+    return any(timeline >= first for timeline in timelines)

@@ -37,15 +37,11 @@ def made_at(stanza: str) -> int:
     return calendar.timegm(time.strptime(stanza.partition("-")[2], STAMP)) + 1
 
 
-def complete(noted: Sequence[Era], stanzas: Iterable[str], taken_at: float = 0) -> list[Era]:
+def complete(noted: Sequence[Era], stanzas: Iterable[str]) -> list[Era]:
     """All eras, the oldest first. The names of the stanzas stand in for those that the claim lacks, for example after damage."""
     unknown = set(stanzas) - {MAIN, *(era.stanza for era in noted)}
     known = [era for era in noted if era.stanza != UPGRADING or not unknown] or [Era(0, MAIN)]
-    found = sorted([*known, *(Era(made_at(stanza), stanza) for stanza in unknown)], key=lambda era: era.since)
-    # Release 0.4.0 knows only `main`, and writes a claim without eras when it takes a store.
-    if unknown and not noted and taken_at > found[-1].since:
-        found.append(Era(int(taken_at), MAIN))
-    return found
+    return sorted([*known, *(Era(made_at(stanza), stanza) for stanza in unknown)], key=lambda era: era.since)
 
 
 def followed_by(before: Sequence[Era], era: Era) -> tuple[Era, ...]:

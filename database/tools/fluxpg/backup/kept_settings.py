@@ -68,7 +68,7 @@ def keep(server: Server, data: Path) -> None:
 
 
 def bring_back(server: Server, conf: str, data: Path) -> None:
-    """A backup of 0.2.0 has only the parameters of its own time."""
+    """Without a kept file that can be read, the database gets the parameters that its backup has."""
     name = notes.read(server).get("settings")
     kept: Any = None
     with contextlib.suppress(Undecodable):

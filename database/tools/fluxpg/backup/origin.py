@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from ..common import majors
 from ..contract import UPGRADE_SWITCHING, UPGRADE_WORK, UPGRADED
-from . import eras
+from . import eras, old_records
 from .errors import Busy, Failed
 from .settings import DATA, RESTORED
 
@@ -17,7 +17,7 @@ KEYS = ("name", "timeline", "reached", "wish")  # of the fields of Origin in tha
 
 
 class Origin(NamedTuple):
-    name: str = ""  # random; empty: this is the database's first cluster, or 0.2.0 has restored it
+    name: str = ""  # random; empty: this is the database's first cluster, or its restore has left no such file
     timeline: int = 0  # the first of its own
     reached: float = 0  # the time of the last commit that it has got from the store
     restore_point: str = ""  # see Settings.restore_point
@@ -63,7 +63,8 @@ def stanza() -> str:
 def read() -> Origin:
     with contextlib.suppress(OSError, ValueError, TypeError):
         stored = json.loads((DATA / FILE).read_text())
-        return Origin(**{field: stored[key] for field, key in zip(Origin._fields, KEYS, strict=True) if key in stored})
+        found = Origin(**{field: stored[key] for field, key in zip(Origin._fields, KEYS, strict=True) if key in stored})
+        return found._replace(restore_point=old_records.restore_point(found.restore_point))
     return Origin("unknown" if (DATA / FILE).exists() else "")
 
 

@@ -7,11 +7,10 @@ import time
 from ..common import cluster
 from ..common.report import Condition
 from ..common.wal import history_name, parse_history
-from . import claim, eras, notes, origin, outside, pgbackrest, postgres, store, wal_queue, writer
+from . import claim, eras, notes, old_records, origin, outside, pgbackrest, postgres, store, wal_queue, writer
 from .claim import Claim, Role, Watch
 from .eras import Era
 from .errors import Failed
-from .moments import parse_logged
 from .settings import SOURCE, WAL, Settings
 
 WHILE_WAITING = 5  # seconds between two looks
@@ -61,11 +60,9 @@ def _prolong(found: Claim) -> None:
 
 
 def _own_restore_point(own: Settings) -> str:
-    """The time of RESTORE that has made this database. A restore of 0.2.0 has noted only when it ran, and how far it went."""
-    if origin.read().name or not own.target:
-        return origin.read().restore_point
-    at, end = origin.restored()
-    return own.restore_point if parse_logged(end) <= parse_logged(own.target) <= at else ""
+    """The time of RESTORE that has made this database."""
+    restored = origin.read()
+    return restored.restore_point if restored.name else old_records.restore_point_without_origin(own, *origin.restored())
 
 
 class Ownership:

@@ -10,7 +10,7 @@ from ..common.host import end_restore_workers
 from ..common.report import Condition, Report
 from ..common.text import utc
 from ..contract import SET_ASIDE, UNFINISHED
-from . import claim, eras, kept_settings, moments, origin, outside, patience, peers, reach, store, writer
+from . import claim, eras, kept_settings, moments, old_records, origin, outside, patience, peers, reach, store, writer
 from .errors import Cancelled, Failed
 from .pgbackrest import Stanza
 from .plan import LATEST
@@ -110,8 +110,8 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     if not own.restore_point:
         return SOURCE, LATEST, ""
     remark = ""
-    if (found := writer.read_claim(CONF)) and (restore_point := claim.noted_as(found, own.restore_point)):
-        if not (own.as_of or _reads_another_store()) or _has_gone_on(found, restore_point):
+    if (found := writer.read_claim(CONF)) and own.restore_point in found.restore_points:
+        if not (own.as_of or _reads_another_store()) or _has_gone_on(found, own.restore_point):
             return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
                                   "with a time that differs by a fraction of a second")
         remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"
@@ -188,6 +188,6 @@ def _restore(own: Settings) -> None:
     while not restoring.check_others():  # this node may be cut off
         restoring.beat()
         time.sleep(1)
-    shutil.rmtree(NEW / NEW.name, ignore_errors=True)  # earlier versions of fluxpg copied it into backups
+    old_records.remove_work_folder(NEW)
     for name in sorted(os.listdir(NEW), key=lambda name: name != "PG_VERSION"):
         (NEW / name).rename(DATA / name)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple
 
-from ..common import child, cluster, host
+from ..common import child, cluster, fields, host
 from ..common.report import Condition
 from ..common.text import span, utc
 from . import origin, patience, peers, pgbackrest, reach, scratch, store, writer
@@ -37,7 +37,7 @@ def _key(own: Settings) -> str:
 
 def parse(text: str) -> Result:
     with contextlib.suppress(ValueError, TypeError, AttributeError):
-        return Result(**{name: value for name, value in json.loads(text).items() if name in Result._fields})
+        return fields.known(Result, json.loads(text))
     return Result()
 
 

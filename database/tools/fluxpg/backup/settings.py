@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .. import contract
+from ..common import fields
 from ..data_directory import IN_USE, VOLUME
 
 HOME = Path(contract.POSTGRES_HOME)
@@ -67,7 +68,7 @@ def load() -> Settings:
     """Also sets what pgBackRest reads from the environment."""
     given = {name.replace("-", "_"): value for name, value in json.loads(OWN.read_text()).items()}
     given["retention"] = Retention(**given.get("retention", {}))
-    own = Settings(**{name: value for name, value in given.items() if name in Settings._fields})
+    own = fields.known(Settings, given)
     forget_variables_of_clients()
     os.environ.update(given.get("environment", {}), PGOPTIONS=NO_TIMEOUTS)
     # The configuration has these only for `main`, because it is written before an upgrade names its stanza.

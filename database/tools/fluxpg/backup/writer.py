@@ -4,8 +4,8 @@ import json
 import time
 from pathlib import Path
 
-from . import eras, origin, pgbackrest, shelf, store
-from .claim import GONE, STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
+from . import eras, old_records, origin, pgbackrest, shelf, store
+from .claim import STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
 from .eras import Era
 from .errors import OTHER_DATABASE, Failed, NotWriter, Undecodable
 from .pgbackrest import Stanza
@@ -32,7 +32,8 @@ def read_claim(conf: str = CONF) -> Claim | None:
         if said is None:
             return None
         found = Claim(**{field: said[key] for field, key in KEYS.items() if key in said})
-        return found._replace(eras=tuple(Era(*era[:len(Era._fields)]) for era in said.get("eras", ())))
+        found = found._replace(eras=tuple(Era(*era[:len(Era._fields)]) for era in said.get("eras", ())))
+        return old_records.claim(found)
     except (Undecodable, TypeError):
         pgbackrest.info(Stanza(conf))  # fails if the key is wrong
         return Claim("unknown")
@@ -44,7 +45,7 @@ def write_claim(claim: Claim) -> None:
 
 def eras_of(claim: Claim | None, conf: str = CONF) -> list[Era]:
     claim = claim or Claim("")
-    return eras.complete(claim.eras, store.stanzas(conf), claim.taken_at - GONE)
+    return old_records.eras(claim, eras.complete(claim.eras, store.stanzas(conf)))
 
 
 def read_eras(conf: str = CONF) -> list[Era]:

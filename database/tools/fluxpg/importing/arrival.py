@@ -6,8 +6,9 @@ noted together with those tables, and counts once replication has passed its pos
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from ..common import fields
 from ..common.session import Session, literal
-from . import catalog, record, sequences
+from . import catalog, old_records, record, sequences
 from .errors import some
 from .record import Record
 from .tables import Pair
@@ -28,7 +29,7 @@ FROM pg_current_wal_flush_lsn() flushed, pg_current_wal_insert_lsn() inserted"""
 
 
 class Arrived(NamedTuple):
-    """The note of record.ARRIVED_ROLE. Times are the source's. Release 0.4.0 has only `until`, `moment` and `position`."""
+    """The note of record.ARRIVED_ROLE. Times are the source's."""
     until: str | None = None  # all tables have all commits up to then
     others_until: str | None = None  # all but `lacking` have
     lacking: Sequence[str] = ()
@@ -39,9 +40,7 @@ class Arrived(NamedTuple):
 
 
 def read(target: Session) -> Arrived:
-    """Release 0.4.0 did not look at the tables, so its times are ignored."""
-    note = target.note(record.ARRIVED_ROLE)
-    return Arrived(**{name: value for name, value in note.items() if name in Arrived._fields}) if "gaps" in note else Arrived()
+    return fields.known(Arrived, old_records.arrived(target.note(record.ARRIVED_ROLE)))
 
 
 def versions(origin: Session, slot: str) -> dict[str, str]:
@@ -55,14 +54,14 @@ def set_equal(target: Session, imported: Record, now: dict[str, str]) -> None:
 
 
 def find_gaps(theirs: Sequence[tuple[Any, ...]], subscribed: set[str], equal: dict[str, str]) -> dict[str, str]:
-    """The tables whose changes do not all arrive, with the reasons. `equal` is empty for a copy that release 0.4.0 has made."""
+    """The tables whose changes do not all arrive, with the reasons."""
     gaps = dict.fromkeys((subscribed | equal.keys()) - {row[0] for row in theirs}, "dropped or renamed")
     for name, version, is_published, is_unlogged in theirs:
         if is_unlogged:
             gaps[name] = "unlogged"
         elif not is_published or name not in subscribed:
             gaps[name] = "not replicated" if name in equal or name in subscribed else "new"
-        elif equal and equal.get(name) != version:
+        elif equal.get(name) != version:
             gaps[name] = "altered"
     return dict(sorted(gaps.items()))
 
@@ -80,7 +79,9 @@ def watch(origin: Session, target: Session, imported: Record, received: str | No
     """Returns the gaps. `received` is None while the subscription does not run."""
     moment, position = origin.value(catalog.NOW), origin.value(POSITION)
     equal = {name: version for name, version in {**imported.tables, **target.note(record.TABLES_ROLE)}.items() if version}
-    gaps = find_gaps(origin.rows(TABLES.format(literal(imported.slot))), set(target.column(SUBSCRIBED)), equal)
+    theirs = origin.rows(TABLES.format(literal(imported.slot)))
+    subscribed = set(target.column(SUBSCRIBED))
+    gaps = find_gaps(theirs, subscribed, old_records.versions(equal, theirs, subscribed))
     known = read(target)
     has_passed = bool(received and known.position and target.value("SELECT %s::pg_lsn >= %s", received, known.position))
     # The sequences are read after the moment, so they are at least as far as any row that was committed before it.
@@ -109,7 +110,7 @@ def warning(gaps: dict[str, str], until: str) -> str:
 
 
 def complete_until(known: Arrived, imported: Record) -> str:
-    return known.until or imported.moment or "the copy"
+    return known.until or imported.moment
 
 
 def claims(known: Arrived, imported: Record) -> list[str]:

@@ -25,7 +25,7 @@ def _can_finish(node: Node, target: Session, imported: Record) -> bool:
 def _raise_sequences(target: Session, imported: Record) -> list[str]:
     """Returns the notes."""
     raised, note = sequences.raise_all(target), target.note(record.SEQUENCES_ROLE)
-    moment, unread = note.get("read_at") or imported.moment or "the copy", note.get("unread", [])
+    moment, unread = note.get("read_at") or imported.moment, note.get("unread", [])
     blind = [name for name, has_column in raised.items() if not has_column]
     cycling = [name for name in target.column(catalog.SEQUENCES) if name not in raised]
     return [sentence for sentence, applies in (

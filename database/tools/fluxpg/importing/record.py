@@ -3,8 +3,10 @@ import json
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..common import fields
 from ..common.session import Session
 from ..contract import IMPORT_RECORD, IMPORT_SUBSCRIPTION, IMPORTED
+from . import old_records
 
 ROLE = "fluxpg_import"  # its comment holds the progress, so that this is replicated
 # Release 0.6.0 refuses other fields in that comment, so the rest has roles of its own.
@@ -25,7 +27,7 @@ class Record(NamedTuple):
     slot: str = ""  # empty: the source is not followed
     schema: dict[str, str] = {}
     memberships: list[list[Any]] = []
-    is_exact: bool = False  # see schema.digests
+    is_exact: bool = False  # see old_records.as_digested
     moment: str = ""  # of the copy, by the source's clock
     tables: dict[str, str] = {}  # see arrival.versions
     rewritten: list[str] = []  # during the copy, so that it may lack their rows
@@ -48,7 +50,7 @@ def write(data: Path, record: Record) -> None:
 def read(data: Path) -> Record | None:
     if not (data / IMPORT_RECORD).exists():
         return None
-    return Record(**{name: value for name, value in json.loads((data / IMPORT_RECORD).read_text()).items() if name in Record._fields})
+    return fields.known(Record, old_records.record(json.loads((data / IMPORT_RECORD).read_text())))
 
 
 def progress(session: Session) -> Progress:

@@ -21,7 +21,7 @@ HEADER = re.compile(r"^--\n-- TOC entry (\d+) \(class (\d+) OID (\d+)\)\n(?:-- D
 AFTERWORD = re.compile(r"(?:\n(?:SET default_table.*|-- Completed on .*|-- PostgreSQL database dump complete|--|\\unrestrict .*|))*\Z")
 
 
-def _readable(text: str) -> str:
+def readable(text: str) -> str:
     return text.encode(errors="surrogateescape").decode(errors="replace")
 
 
@@ -35,7 +35,7 @@ class Entry(NamedTuple):
 
     @property
     def key(self) -> str:
-        return _readable(f"{self.kind.lower()} {self.name}")
+        return readable(f"{self.kind.lower()} {self.name}")
 
     @property
     def is_definition(self) -> bool:
@@ -94,13 +94,9 @@ def read(programs: Path, archive: Path) -> list[Entry]:
     return [entry for entry in entries if entry.is_definition]
 
 
-def digests(entries: list[Entry], is_exact: bool = True) -> dict[str, str]:
-    """Release 0.3.0 left out publications, empty lines, carriage returns and SQL comments."""
+def digests(entries: list[Entry]) -> dict[str, str]:
     found: dict[str, str] = {}
     for entry in entries:
-        text, key = entry.text, entry.key
-        if not is_exact:
-            text = re.sub(r"(?m)^(--.*)?\n", "", re.sub(r"\r\n?", "\n", _readable(text)) + "\n")
-        if is_exact or not entry.kind.startswith("PUBLICATION"):
-            found[key] = hashlib.sha256((found.get(key, "") + text).encode(errors="surrogateescape")).hexdigest()[:16]
+        text = found.get(entry.key, "") + entry.text
+        found[entry.key] = hashlib.sha256(text.encode(errors="surrogateescape")).hexdigest()[:16]
     return found

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, following, incomplete, lookups, pinning, publisher, record, schema, source
+from . import catalog, following, incomplete, lookups, old_records, pinning, publisher, record, schema, source
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import some
@@ -42,7 +42,8 @@ class SchemaWatch:
         if self.version != (version := origin.value(origin.value(catalog.SCHEMA_VERSION))):
             options = [f"--snapshot={origin.value('SELECT pg_export_snapshot()')}", f"--dbname={self.address.url}"]
             self.theirs = self._entries(origin, options, {"PGPASSWORD": self.address.password})
-            self.now = {**schema.digests(self.theirs, self.imported.is_exact), MEMBERSHIPS: json.dumps(origin.rows(catalog.MEMBERSHIPS))}
+            digests = schema.digests(old_records.as_digested(self.theirs, self.imported.is_exact))
+            self.now = {**digests, MEMBERSHIPS: json.dumps(origin.rows(catalog.MEMBERSHIPS))}
             self.version = version
         self.had = {**self._at_copy(), **pair.target.note(record.SCHEMA_ROLE)}
         new_roles = set(origin.column(ROLES)) - set(pair.target.column(ROLES)) - self.imported.renamed.keys()

@@ -7,10 +7,11 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
-from ...common import habits, owners
+from ...common import fields, habits, owners
 from ...common.session import Session
 from ...common.text import printable, some
 from ...importing import catalog, pinning
+from .. import old_records
 from ..errors import Failed
 from ..extract import TABLES
 
@@ -34,7 +35,7 @@ class Database(NamedTuple):
     pins: list[tuple[int, str, str]]  # see importing/pinning.py
     filled_views: list[str]
     doubtful: list[str]  # tables that were changed between the snapshot and their lock
-    extensions: dict[str, str] = {}  # their owners. A dump of 0.5.0 has none
+    extensions: dict[str, str]  # their owners
 
     def doubts(self) -> str:
         return (f"These tables of {printable(self.name)} may lack rows, because they were truncated or altered as the dump began: "
@@ -83,5 +84,5 @@ def read(archive: zipfile.ZipFile) -> Contents:
     given = json.loads(archive.read(LIST))
     if given["format"] != FORMAT:
         raise Failed("a newer release has made that dump, so use that release")
-    databases = [Database(**{name: each[name] for name in Database._fields if name in each}) for each in given["databases"]]
-    return Contents(given["major"], databases, given.get("missing", {}))
+    given = old_records.dump_list(given)
+    return Contents(given["major"], [fields.known(Database, each) for each in given["databases"]], given["missing"])

@@ -81,7 +81,7 @@ class Reviving:
             owners.protect(target)
             loader = loader._replace(target=side.with_settings(owners.OPTION, habits.as_options(target, target)))
             self.refused = loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
-            with pinning.temporarily(target):  # a dump of 0.5.0 names fewer
+            with pinning.temporarily(target):  # the functions that the dump does not name
                 self.refused += loader.rows_of_archive(target, tables)
                 self.uncomputed = compute_again(target, chosen)
                 self.refused += loader.after_rows()
@@ -103,7 +103,7 @@ class Reviving:
                 raise _failure(each.log)
 
     def _settings(self, own: Settings) -> dict[str, str]:
-        """A dump of 0.5.0 lacks some, for which the present ones are the best guess."""
+        """For those that the dump does not name, the present values are the best guess."""
         present = {}
         with contextlib.suppress(Failed), postgres.live(own).session() as session:
             present = session.pairs(habits.DEFAULTS, habits.NAMES)

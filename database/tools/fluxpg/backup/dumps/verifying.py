@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import BinaryIO, NamedTuple
 
 from ... import contract
-from ...common import files
+from ...common import fields, files
 from ..errors import Failed
 from . import contents
 
@@ -45,7 +45,7 @@ def file_of_note(dump: Path) -> Path:
 
 def parse(text: bytes) -> Note:
     with contextlib.suppress(ValueError, AttributeError):
-        return Note(**{name: value for name, value in json.loads(text).items() if name in Note._fields})
+        return fields.known(Note, json.loads(text))
     return Note()
 
 

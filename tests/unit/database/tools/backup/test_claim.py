@@ -1,7 +1,7 @@
 """When a cluster gets a store."""
 import pytest
 
-from fluxpg.backup import claim, writer
+from fluxpg.backup import claim, old_records, writer
 from mutation import mutated
 
 
@@ -34,7 +34,7 @@ def check(module):
 
 
 def test_used_time_counts_only_with_a_backup_of_its_cluster():
-    noted = claim.taken(claim.Claim("1-x", restore_points=("noon", "one"), first_timelines={"one": 43}), "1-y", 5, False)
+    noted = claim.taken(old_records.claim(claim.Claim("1-x", restore_points=("noon", "one"), first_timelines={"one": 43})), "1-y", 5, False)
     assert claim.has_backup_since(noted, "one", [22, 44]) and claim.has_backup_since(noted, "noon", [22])
     assert not claim.has_backup_since(noted, "one", [22]) and not claim.has_backup_since(noted, "noon", [])
 
@@ -46,9 +46,9 @@ def test_stored_claim_keeps_the_keys_of_the_releases(monkeypatch):
     monkeypatch.setattr(writer.shelf, "get", lambda *_: {**stored, "tips": {"01": "0105"}})
     monkeypatch.setattr(writer.shelf, "put", lambda _, value: written.update(value))
     found = writer.read_claim()
-    assert (found.returns_to, found.restore_points, found.first_timelines) == ("1", ["noon"], {"noon": 22})
+    assert (found.returns_to, found.restore_points, found.first_timelines) == ("1", ("noon",), {"noon": 22})
     writer.write_claim(found)
-    assert written == {**stored, "by": ""}
+    assert written == {**stored, "used": ("noon",), "by": ""}
 
 
 def test_store_has_one_writer():

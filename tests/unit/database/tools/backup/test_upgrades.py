@@ -8,7 +8,7 @@ import pytest
 
 import notation
 from fluxpg import contract
-from fluxpg.backup import claim, drops, eras, listing, notes, origin, postgres, restore_test, reach, shelf, store, ownership, upkeep, writer
+from fluxpg.backup import claim, drops, listing, notes, origin, postgres, restore_test, reach, shelf, store, ownership, upkeep, writer
 from fluxpg.backup.claim import Claim, Role, Watch
 from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import Busy, Failed
@@ -197,8 +197,9 @@ def test_way_back_and_a_second_upgrade_keep_each_moment(world):
     ([], 500, UPGRADED), ([], 2000, [*UPGRADED, Era(2000, MAIN)]), (UPGRADED, 2000, UPGRADED),
     ([Era(0, MAIN), Era(1050, UPGRADING)], 0, UPGRADED),
 ], ids=["taken before", "taken by 0.4.0", "taken on 18", "stanza before the claim"])
-def test_eras_that_the_claim_lacks(noted, taken_at, expected):
-    assert eras.complete(noted, [MAIN, NEW], taken_at) == expected
+def test_eras_that_the_claim_lacks(monkeypatch, noted, taken_at, expected):
+    monkeypatch.setattr(store, "stanzas", lambda _: [MAIN, NEW])
+    assert writer.eras_of(Claim("17", taken_at=taken_at + claim.GONE, eras=tuple(noted))) == expected
 
 
 def test_used_time_stays_used_although_timelines_begin_anew(world):

@@ -1,7 +1,11 @@
 """What an import claims about the commits that have arrived."""
+import hashlib
+import json
+
 import pytest
 
-from fluxpg.importing import arrival
+from fluxpg.contract import IMPORT_RECORD
+from fluxpg.importing import arrival, old_records, record, schema
 from fluxpg.importing.arrival import Arrived
 from fluxpg.importing.record import Record
 
@@ -16,7 +20,6 @@ class Notes:
 @pytest.mark.parametrize("theirs, subscribed, equal, gaps", [
     ([("t", "1", True, False)], {"t"}, {"t": "1"}, {}),
     ([("t", "2", True, False)], {"t"}, {"t": "1"}, {"t": "altered"}),
-    ([("t", "2", True, False)], {"t"}, {}, {}),
     ([("t", "1", False, True)], set(), {"t": "1"}, {"t": "unlogged"}),
     ([("t", "1", False, False)], set(), {}, {"t": "new"}),
     ([("t", "1", True, False)], set(), {"t": "1"}, {"t": "not replicated"}),
@@ -48,3 +51,25 @@ def test_table_that_the_copy_may_have_missed_is_named():
 
 def test_unchecked_time_of_an_older_release_is_not_claimed():
     assert arrival.read(Notes({"until": "0:05", "moment": "0:06", "position": "0/6"})) == Arrived()
+
+
+def test_copy_of_an_older_release_has_no_altered_table_but_other_gaps():
+    theirs, subscribed = [("t", "2", True, False), ("u", "3", False, False)], {"t", "v"}
+    assert arrival.find_gaps(theirs, subscribed, old_records.versions({}, theirs, subscribed)) == {"u": "new", "v": "dropped or renamed"}
+    assert old_records.versions({"t": "1"}, theirs, subscribed) == {"t": "1"}
+
+
+def test_record_of_an_older_release_opens(tmp_path):
+    stored = {"place": "db/shop", "database": "shop", "checked": "", "notes": [], "renamed": {}, "slot": "s", "views": {"v": "1"}}
+    (tmp_path / IMPORT_RECORD).write_text(json.dumps(stored))
+    imported = record.read(tmp_path)
+    assert (imported.slot, imported.is_exact) == ("s", False)
+    assert "commits up to the copy," in arrival.claims(Arrived(), imported)[0]
+
+
+def test_digests_of_an_older_release_leave_out_the_same_as_then():
+    entries = [schema.Entry(1, (0, 0), [], "TABLE", "t", "-- a comment\r\nCREATE TABLE t (\r\n\r\n);"),
+               schema.Entry(2, (0, 0), [], "PUBLICATION", "p", "CREATE PUBLICATION p;")]
+    stored = {"table t": hashlib.sha256(b"CREATE TABLE t (\n);\n").hexdigest()[:16]}
+    assert schema.digests(old_records.as_digested(entries, False)) == stored
+    assert old_records.as_digested(entries, True) == entries
