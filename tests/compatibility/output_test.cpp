@@ -1,4 +1,4 @@
-// Scripts and dashboards find every JSON field, event and metric that a release printed.
+// Scripts and dashboards find every JSON field, event and metric that the last release printed.
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>

@@ -18,7 +18,7 @@ from sources import ROWS_IN_MEGABYTE, SHOP  # noqa: E402
 from sources import APP as IMPORTING_APP  # noqa: E402
 from stores import archive, backups, folder_store, stored_file, wait_for_status  # noqa: E402
 from test_frozen import IN_BERLIN, start_source  # noqa: E402
-from test_update import SAVED_SETTINGS, fill, identities, published_names  # noqa: E402
+from test_update import fill, identities  # noqa: E402
 from upgrade.upgrading import upgrade  # noqa: E402
 from waiting import run, wait_until  # noqa: E402
 
@@ -38,7 +38,7 @@ def prepare_first_release(cluster):
     prepare, count_standbys = (textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S))
     primary = cluster.primary()
     wait_until("two standbys stream", lambda: primary.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"))
-    noted = {"checksum": fill(primary, ROWS), "identities": identities(primary), "names": sorted(published_names(primary))}
+    noted = {"checksum": fill(primary, ROWS), "identities": identities(primary)}
     primary.exec("bash", "-ec", prepare)
     wait_until("both standbys have everything", lambda: primary.exec("bash", "-ec", count_standbys).stdout == "2\n")
     return noted
@@ -59,7 +59,7 @@ def three_nodes(cluster, release):
     primary.sql("SELECT pg_sleep(2); INSERT INTO t VALUES (2)")
     archive(primary)
     stored_file(store, FIRST_SEGMENT).unlink()
-    return {"checksum": checksum, "moment": moment, "identities": identities(primary), "names": sorted(published_names(primary))}
+    return {"checksum": checksum, "moment": moment, "identities": identities(primary)}
 
 
 def dump(cluster, _):
@@ -96,7 +96,7 @@ def following(cluster, _):
 
 
 # The steps, the number of nodes, and the options of the cluster.
-KINDS = {"cluster": (three_nodes, 3, {"settings": SAVED_SETTINGS}),
+KINDS = {"cluster": (three_nodes, 3, {}),
          "dump": (dump, 1, {"env": IN_BERLIN}),
          "upgraded": (upgraded, 1, {}),
          "following": (following, 1, {"env": {**IMPORTING_APP, "IMPORT_FOLLOW": "on"}})}

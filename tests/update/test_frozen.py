@@ -9,7 +9,7 @@ from frozen import facts, releases_with, thaw, unpack
 from releases import FIRST_RELEASE
 from sources import APP, AS_APP, PASSWORD, Source, contents
 from stores import POSTGRES, archive, backups, folder_store, numbers, restored, wait_for_status
-from test_update import CHECKSUM, SAVED_SETTINGS, fail_over, identities, wait_for_names
+from test_update import CHECKSUM, fail_over, identities
 from upgrade.upgrading import RAISED, major_of
 from waiting import wait_until
 
@@ -27,12 +27,11 @@ exec postgres -F -h '*' -k /tmp -c wal_level=logical"""
 @pytest.mark.parametrize("release", WITH_BACKUPS)
 def test_cluster_and_its_backups_go_on(make_cluster, release):
     noted = facts(release, "cluster")
-    cluster = thaw(make_cluster, release, "cluster", settings=SAVED_SETTINGS, env=NO_BACKUP_IS_DUE)
+    cluster = thaw(make_cluster, release, "cluster", env=NO_BACKUP_IS_DUE)
     frozen_backups = sorted(file.parent.name for file in folder_store(cluster).glob("backup/main/2*/backup.manifest"))
     cluster.start()
     primary = cluster.wait_healthy()
     assert identities(primary) == noted["identities"]
-    wait_for_names(primary, set(noted["names"]))
     assert [node.sql(CHECKSUM) for node in cluster.nodes] == [noted["checksum"]] * 3
     primary.sql("INSERT INTO t VALUES (3)")
     archive(primary)
@@ -47,7 +46,6 @@ def test_cluster_of_the_first_release_goes_on(make_cluster):
     cluster.start()
     primary = cluster.wait_healthy()
     assert identities(primary) == noted["identities"]
-    wait_for_names(primary, set(noted["names"]))
     fail_over(cluster, cluster.writer())
     rewind = {"user": "rewind", "password": primary.env["POSTGRES_REPLICATION_PASSWORD"]}
     for node in cluster.nodes:

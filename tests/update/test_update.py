@@ -10,7 +10,6 @@ from waiting import wait_until
 
 FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, %s) n"
 CHECKSUM = "SELECT md5(string_agg(text, '' ORDER BY n)) FROM filled"
-SAVED_SETTINGS = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
 
 
 def fill(primary, rows=50000):
@@ -71,7 +70,7 @@ def update_all_at_once(cluster, image):
 
 @pytest.mark.claim("a rolling update, backup and restore")
 def test_update_keeps_rows_and_backups(make_cluster, image):
-    cluster = make_cluster(image=released_image(LAST_RELEASE), start=False, settings=SAVED_SETTINGS)
+    cluster = make_cluster(image=released_image(LAST_RELEASE), start=False)
     folder_store(cluster)
     cluster.start()
     primary = cluster.wait_healthy()

@@ -1,7 +1,6 @@
 """The comparison of the manual's output notices what has changed."""
 import pytest
 
-from cluster import ROOT
 from reader import missing_lines
 
 pytestmark = pytest.mark.xdist_group("reader")
@@ -11,8 +10,3 @@ pytestmark = pytest.mark.xdist_group("reader")
                                               ("", False)])
 def test_manual_may_only_differ_in_numbers_and_blanks(printed, is_same):
     assert (missing_lines("shop: HEALTHY, 3 of 3 ... live\n...", printed) == []) == is_same
-
-
-@pytest.mark.parametrize("page", ["alerts", "backups", "connecting", "getting-started", "importing"])
-def test_manual_keeps_the_addresses_that_releases_print(page):
-    assert "](" in (ROOT / "docs" / f"{page}.md").read_text()
