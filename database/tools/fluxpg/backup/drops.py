@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ..common.text import printable
 from ..contract import NOTED_DROPS
-from . import shelf
+from . import store
 from .errors import Undecodable
 from .moments import exact
 from .settings import CONF
@@ -54,7 +54,7 @@ def _local(file: Path) -> list[Drop]:
 
 def _stored(day: str, conf: str = CONF) -> list[Drop]:
     with contextlib.suppress(Undecodable, TypeError):
-        return [Drop(*row) for row in shelf.get(f"drops/{day}", conf) or ()]
+        return [Drop(*row) for row in store.read_own_file(f"drops/{day}", conf) or ()]
     return []
 
 
@@ -71,20 +71,20 @@ def send() -> None:
             time.sleep(0.05)  # a session may have it open
         drops = _local(SENDING)
         for day in {_day(drop.at) for drop in drops}:
-            shelf.put(f"drops/{day}", thinned([*_stored(day), *(drop for drop in drops if _day(drop.at) == day)]))
+            store.write_own_file(f"drops/{day}", thinned([*_stored(day), *(drop for drop in drops if _day(drop.at) == day)]))
         SENDING.unlink(missing_ok=True)
 
 
 def expire(horizon: float) -> None:
-    for day in shelf.names("drops"):
+    for day in store.own_files("drops"):
         if day < _day(horizon):
-            shelf.remove(f"drops/{day}")
+            store.remove_own_file(f"drops/{day}")
 
 
 def read(conf: str, since: float) -> list[Drop]:
     drops = [*_local(NOTED), *_local(SENDING)]
     with ThreadPoolExecutor(4) as pool:
-        days = [day for day in shelf.names("drops", conf) if day >= _day(since)]
+        days = [day for day in store.own_files("drops", conf) if day >= _day(since)]
         drops += [drop for stored in pool.map(lambda day: _stored(day, conf), days) for drop in stored]
     return sorted(drop for drop in set(drops) if drop.at > since)
 

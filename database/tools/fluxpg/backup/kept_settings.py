@@ -11,7 +11,7 @@ from typing import Any
 
 from ..common import cluster
 from ..contract import RESTORED_SETTINGS
-from . import notes, patience, shelf
+from . import notes, patience, store
 from .errors import Undecodable
 from .postgres import Server
 
@@ -59,11 +59,11 @@ def keep(server: Server, data: Path) -> None:
         return
     part, name = operators_part(config, _of_variables()), notes.read(server).get("settings")
     with contextlib.suppress(Undecodable):
-        if name is not None and (shelf.get(f"settings/{name}") if name else {}) == part:
+        if name is not None and (store.read_own_file(f"settings/{name}") if name else {}) == part:
             return
     name = secrets.token_hex(8) if part else ""
     if part:
-        shelf.put(f"settings/{name}", part)
+        store.write_own_file(f"settings/{name}", part)
     notes.update(server, settings=name)
 
 
@@ -72,7 +72,7 @@ def bring_back(server: Server, conf: str, data: Path) -> None:
     name = notes.read(server).get("settings")
     kept: Any = None
     with contextlib.suppress(Undecodable):
-        read = functools.partial(shelf.get, f"settings/{name}", conf)
+        read = functools.partial(store.read_own_file, f"settings/{name}", conf)
         kept = patience.outlast(read) if name else {} if name == "" else None
     if kept is None:
         kept = {"changed": {"postgresql": {"parameters": _parameters(_dynamic(data) or {})}}, "variables": {}}

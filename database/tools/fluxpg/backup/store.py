@@ -1,4 +1,7 @@
-"""Takes the inventory of a stanza, and deletes its WAL."""
+"""Takes the inventory of a stanza, deletes its WAL, and keeps fluxpg's own files.
+
+Those are JSON in the folder `fluxpg`, encrypted with the key of the backups. All stanzas share them.
+"""
 import contextlib
 import functools
 import json
@@ -16,6 +19,7 @@ from .errors import Failed, Unavailable, Undecodable
 from .inventory import Backup, Inventory, Life
 from .pgbackrest import Stanza
 from .plan import Plan
+from .settings import CONF
 
 AT_ONCE = 4  # requests
 NEIGHBOURS = 40  # folders in which backups are looked for if the path has none
@@ -26,8 +30,7 @@ SEARCH = 64  # segments at each end of a timeline in which a record with a time 
 
 def stanzas(conf: str) -> list[str]:
     """`main`, which need not exist, and those of upgrades."""
-    names = pgbackrest.run(Stanza(conf), "repo-ls", "archive").decode(errors="replace").splitlines()
-    return [eras.MAIN, *filter(eras.is_upgraded, names)]
+    return [eras.MAIN, *filter(eras.is_upgraded, _names(Stanza(conf), "archive"))]
 
 
 def databases(conf: str) -> dict[str, int]:
@@ -94,7 +97,7 @@ def path(conf: str) -> str:
 
 def is_provably_empty(conf: str) -> bool:
     """True if the store shows that its path has no files, and no deleted ones. Fails if the store cannot be asked."""
-    if any(map(_is_content, pgbackrest.run(Stanza(conf), "repo-ls").decode(errors="replace").splitlines())):
+    if any(map(_is_content, _names(Stanza(conf)))):
         return False
     folder = Path(path(conf))
     if _option(conf, "type") in ("posix", "cifs") and not any(map(os.path.ismount, [folder, *folder.parents[:-1]])):
@@ -119,7 +122,7 @@ def _names_with_deleted(conf: str) -> list[str]:
     # pgBackRest repeats the request until the timeout if the store answers that it has no versions.
     options = ["--repo=1", "--repo-target-time=2999-01-01 00:00:00+00", "--io-timeout=3"]
     try:
-        return pgbackrest.run(Stanza(conf), "repo-ls", *options).decode(errors="replace").splitlines()
+        return _names(Stanza(conf), *options)
     except Unavailable:
         raise
     except Failed:  # the key may not list versions, or the provider has none
@@ -146,7 +149,7 @@ def paths_beside(conf: str) -> list[str]:
 
     def names(folder: PurePosixPath, *inside: str) -> list[str]:
         with contextlib.suppress(Failed):
-            return pgbackrest.run(Stanza(conf), "repo-ls", f"--repo1-path={folder}", *inside).decode(errors="replace").splitlines()
+            return _names(Stanza(conf), f"--repo1-path={folder}", *inside)
         return []
 
     def has_backups(folder: PurePosixPath) -> bool:
@@ -225,6 +228,33 @@ def remove(stanza: Stanza, segments: frozenset[Segment]) -> None:
             list(pool.map(lambda path: pgbackrest.run(stanza, "repo-rm", "--recurse", path, nice=True), going))
 
 
+def _cipher(conf: str) -> dict[str, str]:
+    """pgBackRest finds the key by itself only for its own files."""
+    key = _option(conf, "cipher-pass")
+    return {"PGBACKREST_CIPHER_PASS": key} if key else {}
+
+
+def read_own_file(name: str, conf: str = CONF) -> Any:
+    """None if there is no such file."""
+    content = pgbackrest.run(Stanza(conf), "repo-get", "--ignore-missing", f"fluxpg/{name}", env=_cipher(conf))
+    try:
+        return json.loads(content) if content else None
+    except ValueError:
+        raise Undecodable(f"the file fluxpg/{name} in the repository is damaged") from None
+
+
+def write_own_file(name: str, value: Any) -> None:
+    pgbackrest.run(Stanza(CONF), "repo-put", f"fluxpg/{name}", content=json.dumps(value).encode(), env=_cipher(CONF))
+
+
+def own_files(folder: str, conf: str = CONF) -> list[str]:
+    return _names(Stanza(conf), f"fluxpg/{folder}")
+
+
+def remove_own_file(name: str) -> None:
+    pgbackrest.run(Stanza(CONF), "repo-rm", f"fluxpg/{name}")
+
+
 def _last_time(major: int, stanza: Stanza, files: dict[Segment, str], segments: list[Segment]) -> float:
     for segment in segments[::-1][:SEARCH]:
         if time := _records(major, stanza, segment, files[segment]).last:
@@ -232,9 +262,12 @@ def _last_time(major: int, stanza: Stanza, files: dict[Segment, str], segments: 
     return 0
 
 
+def _names(stanza: Stanza, *arguments: str) -> list[str]:
+    return pgbackrest.run(stanza, "repo-ls", *arguments).decode(errors="replace").splitlines()
+
+
 def _paths(stanza: Stanza, folder: str, *options: str) -> list[str]:
-    names = pgbackrest.run(stanza, "repo-ls", *options, folder).decode(errors="replace").splitlines()
-    return [f"{folder}/{name}" for name in names]
+    return [f"{folder}/{name}" for name in _names(stanza, *options, folder)]
 
 
 def _segment_files(paths: list[str]) -> dict[Segment, str]:

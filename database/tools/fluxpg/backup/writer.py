@@ -4,7 +4,7 @@ import json
 import time
 from pathlib import Path
 
-from . import eras, old_records, origin, pgbackrest, shelf, store
+from . import eras, old_records, origin, pgbackrest, store
 from .claim import STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
 from .eras import Era
 from .errors import OTHER_DATABASE, Failed, NotWriter, Undecodable
@@ -28,7 +28,7 @@ SENTENCES = {
 
 def read_claim(conf: str = CONF) -> Claim | None:
     try:
-        said = shelf.get("writer", conf)
+        said = store.read_own_file("writer", conf)
         if said is None:
             return None
         found = Claim(**{field: said[key] for field, key in KEYS.items() if key in said})
@@ -40,7 +40,7 @@ def read_claim(conf: str = CONF) -> Claim | None:
 
 
 def write_claim(claim: Claim) -> None:
-    shelf.put("writer", {KEYS[field]: value for field, value in claim._asdict().items()})
+    store.write_own_file("writer", {KEYS[field]: value for field, value in claim._asdict().items()})
 
 
 def eras_of(claim: Claim | None, conf: str = CONF) -> list[Era]:

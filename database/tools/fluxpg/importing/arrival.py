@@ -6,9 +6,9 @@ noted together with those tables, and counts once replication has passed its pos
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from ..common import fields
+from ..common import catalog, fields
 from ..common.session import Session, literal
-from . import catalog, old_records, record, sequences
+from . import old_records, record, sequences
 from .errors import some
 from .record import Record
 from .tables import Pair

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import psycopg2
 
-from ..common import majors
+from ..common import catalog, majors
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, importing, incomplete, publisher, samples, source
+from . import importing, incomplete, publisher, samples, source
 from .arguments import ON, Address, initdb_options, source_address
 from .errors import first_error, megabytes, some
 from .node import open_source

@@ -5,10 +5,10 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
-from ..common import checks
+from ..common import catalog, checks
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, large_objects, rows, sequences, tables
+from . import large_objects, rows, sequences, tables
 from .arguments import Address
 from .errors import ANEW, first_error, some
 from .incomplete import OUTDATED, Missing

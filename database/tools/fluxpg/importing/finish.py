@@ -5,9 +5,10 @@ import sys
 import time
 from collections.abc import Collection
 
+from ..common import catalog
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, clients, following, incomplete, read_only, record, rounds, sequences, views
+from . import clients, following, incomplete, read_only, record, rounds, sequences, views
 from .errors import some
 from .incomplete import Missing
 from .node import Node, open_source

@@ -9,11 +9,12 @@ from pathlib import Path
 
 import psycopg2
 
+from ..common import catalog
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
-from . import arrival, catalog, incomplete, leftovers, lookups, publisher, read_only, record
+from . import arrival, incomplete, leftovers, lookups, publisher, read_only, record
 from .errors import ANEW, first_error, may_pass, megabytes, some
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record

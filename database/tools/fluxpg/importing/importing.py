@@ -8,10 +8,11 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
+from ..common import catalog, pinning
 from ..common.errors import Failed
 from ..common.loading import analyze
 from ..common.session import Session, identifier, literal
-from . import arrival, catalog, comparison, incomplete, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
+from . import arrival, comparison, incomplete, leftovers, lookups, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some

@@ -2,8 +2,8 @@
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from ..common import catalog
 from ..common.session import Session, identifier
-from . import catalog
 from .tables import Pair
 
 PIECE = 4 << 20

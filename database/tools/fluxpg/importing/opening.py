@@ -3,9 +3,10 @@ import contextlib
 
 import psycopg2
 
+from ..common import catalog
 from ..common.errors import Failed
 from ..common.session import Session
-from . import arrival, catalog, following, incomplete, record, sequences
+from . import arrival, following, incomplete, record, sequences
 from .incomplete import Missing
 from .node import Node, open_source
 from .record import Progress, Record

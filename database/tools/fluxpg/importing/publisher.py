@@ -7,9 +7,9 @@ import time
 import psycopg2
 import psycopg2.extras
 
+from ..common import catalog
 from ..common.errors import Failed
 from ..common.session import Session, identifier
-from . import catalog
 from .arguments import Address
 from .errors import first_error, some
 

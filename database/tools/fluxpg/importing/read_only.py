@@ -11,8 +11,9 @@ from typing import Any
 
 import psycopg2
 
+from ..common import catalog
 from ..common.session import Session, identifier, literal
-from . import catalog, clients
+from . import clients
 from .clients import READ_ONLY
 
 STAYS = ("The source may still be read-only. If the import is not finished, this cluster undoes that as soon as it reaches the source. "

@@ -9,9 +9,8 @@ from typing import Any, NamedTuple
 
 from psycopg2.extensions import encrypt_password
 
-from ..common import owners
+from ..common import catalog, owners
 from ..common.session import Session, identifier, literal
-from . import catalog
 from .errors import some
 from .incomplete import Missing
 

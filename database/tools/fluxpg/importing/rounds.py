@@ -9,10 +9,10 @@ from collections.abc import Iterator
 
 import psycopg2
 
-from ..common import checks
+from ..common import catalog, checks
 from ..common.errors import Failed
 from ..common.session import Session
-from . import arrival, catalog, following, large_objects, publisher, rows, tables, views
+from . import arrival, following, large_objects, publisher, rows, tables, views
 from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Record

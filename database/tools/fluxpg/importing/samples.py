@@ -1,9 +1,9 @@
 """Tries a few of the source's rows in the scratch server, as the copy and the subscription will load them."""
 import psycopg2
 
-from ..common import checks
+from ..common import catalog, checks
 from ..common.errors import Failed
-from . import catalog, rows, tables
+from . import rows, tables
 from .errors import first_error, some
 from .tables import Pair, Table
 

@@ -5,9 +5,10 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from ..common import catalog, pinning
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, following, incomplete, lookups, old_records, pinning, publisher, record, schema, source
+from . import following, incomplete, lookups, old_records, publisher, record, schema, source
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import some

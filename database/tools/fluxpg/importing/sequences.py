@@ -4,8 +4,8 @@ from collections.abc import Sequence
 import psycopg2
 import psycopg2.errors
 
+from ..common import catalog
 from ..common.session import Session
-from . import catalog
 from .tables import LOCKS_AT_ONCE, Pair, Question
 
 LEAST_GAP = 10_000  # steps, and a tenth of those that were taken

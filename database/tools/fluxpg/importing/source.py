@@ -7,10 +7,9 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
-from ..common import majors
+from ..common import catalog, majors
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog
 from .arguments import ALLOW_EMPTY, Address
 from .errors import some
 from .node import open_source

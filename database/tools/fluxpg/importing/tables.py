@@ -4,9 +4,8 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
-from ..common import partitions
+from ..common import catalog, partitions
 from ..common.session import Session, identifier, literal
-from . import catalog
 
 LOCKS_AT_ONCE = 40  # PostgreSQL has room for 64 for each session
 COLUMNS = "ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND {} ORDER BY attnum)"

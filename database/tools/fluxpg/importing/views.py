@@ -3,8 +3,8 @@ from collections.abc import Collection
 
 import psycopg2
 
+from ..common import catalog
 from ..common.session import Session
-from . import catalog
 from .errors import first_error
 
 # Each comes after those that it reads, also by way of plain views.

@@ -1,11 +1,10 @@
 """What pg_upgrade leaves to do in the new server: extensions, some indexes, and statistics."""
 from typing import NamedTuple
 
-from ..common import habits, owners
+from ..common import habits, owners, pinning
 from ..common.errors import Failed
 from ..common.loading import analyze
 from ..common.session import Session, identifier
-from ..importing import pinning
 from . import indexes, programs, statistics
 from .servers import Server
 from .writers import Writers

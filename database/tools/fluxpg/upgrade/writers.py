@@ -8,9 +8,8 @@ from typing import NamedTuple
 
 import psycopg2
 
-from ..common import habits
+from ..common import habits, pinning
 from ..common.session import Session, identifier
-from ..importing import pinning
 from .indexes import Index
 
 # A role keeps the settings of its login after SET ROLE. Rows reach a partition with the privileges on any of its parents.

@@ -7,10 +7,9 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
-from ...common import fields, habits, owners
+from ...common import catalog, fields, habits, owners, pinning
 from ...common.session import Session
 from ...common.text import printable, some
-from ...importing import catalog, pinning
 from .. import old_records
 from ..errors import Failed
 from ..extract import TABLES
@@ -32,7 +31,7 @@ class Database(NamedTuple):
     roles: list[str]
     tables: list[list[Any]]  # the fields of extract.Table
     numbers: dict[str, int]  # of the tables, as the archive has them
-    pins: list[tuple[int, str, str]]  # see importing/pinning.py
+    pins: list[tuple[int, str, str]]  # see common/pinning.py
     filled_views: list[str]
     doubtful: list[str]  # tables that were changed between the snapshot and their lock
     extensions: dict[str, str]  # their owners

@@ -5,13 +5,12 @@ import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from ...common import child, habits, majors, owners, temporary
+from ...common import child, habits, majors, owners, pinning, temporary
 from ...common.loading import FAMILY, Loader, Side, compute_again
 from ...common.private_server import PORT, PrivateServer
 from ...common.refusals import Refusal, Uncomputed
 from ...common.session import identifier
 from ...common.text import printable
-from ...importing import pinning
 from .. import postgres, recovery
 from ..errors import Failed
 from ..into import pruning

@@ -10,13 +10,13 @@ from typing import TypeVar
 
 import psycopg2
 
-from ...common import habits, majors, owners, partitions
+from ...common import catalog, habits, majors, owners, partitions, pinning
 from ...common import temporary as folders
 from ...common.loading import FAMILY, Loader, Side, analyze, compute_again, own_encoding
 from ...common.refusals import Refusal, Uncomputed
 from ...common.session import Session, identifier
 from ...common.text import amount, counted, printable, some
-from ...importing import catalog, pinning, views
+from ...importing import views
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server

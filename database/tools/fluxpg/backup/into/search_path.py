@@ -3,10 +3,10 @@ import re
 from collections import defaultdict
 from typing import NamedTuple
 
+from ...common import pinning
 from ...common.loading import SCHEMAS_OF_OPERATORS
 from ...common.session import Session, identifier
 from ...common.text import printable
-from ...importing import pinning
 from ..errors import Failed
 
 # The functions that a table calls by way of its parts and types. The tables that its foreign keys name are not in the dump.

@@ -16,7 +16,7 @@ OWN = Settings("second", "", restore=TIME, restore_from="shop", target=TIME)
 
 @pytest.mark.parametrize("used, goes_on", [("shop", True), ("shop/", True), ("shop/old", False)])
 def test_time_that_an_older_release_has_used_is_not_restored_again(monkeypatch, used, goes_on):
-    monkeypatch.setattr(restore.writer.shelf, "get", lambda *_: {"cluster": "1", "used": [f"{TIME} {used}"]})
+    monkeypatch.setattr(restore.writer.store, "read_own_file", lambda *_: {"cluster": "1", "used": [f"{TIME} {used}"]})
     monkeypatch.setattr(restore.store, "path", lambda conf: conf)
     monkeypatch.setattr(restore.store, "backups_in", lambda _: [SimpleNamespace(timeline=12)])
     monkeypatch.setattr(restore.store, "stanzas", lambda _: ["main"])

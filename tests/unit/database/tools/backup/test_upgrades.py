@@ -8,7 +8,7 @@ import pytest
 
 import notation
 from fluxpg import contract
-from fluxpg.backup import claim, drops, listing, notes, origin, postgres, restore_test, reach, shelf, store, ownership, upkeep, writer
+from fluxpg.backup import claim, drops, listing, notes, origin, postgres, restore_test, reach, store, ownership, upkeep, writer
 from fluxpg.backup.claim import Claim, Role, Watch
 from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import Busy, Failed
@@ -71,8 +71,8 @@ def world(tmp_path, monkeypatch):
             (origin, "DATA", tmp_path), (writer, "ROLE", tmp_path / "role"), (writer, "WATCH", tmp_path / "watch"),
             (ownership, "WAL", tmp_path), (notes, "read", lambda _: {}), (majors, "carried", lambda: made.carried),
             (postgres, "current_segment", lambda _: notation.segments("22:9")[0]),
-            (shelf, "get", lambda name, _: json.loads(made.files.get(name, "null"))),
-            (shelf, "put", lambda name, value: made.files.update({name: json.dumps(value)})),
+            (store, "read_own_file", lambda name, _: json.loads(made.files.get(name, "null"))),
+            (store, "write_own_file", lambda name, value: made.files.update({name: json.dumps(value)})),
             (store, "read", made.read), (store, "backups_in", lambda which: made.read(which).backups),
             (store, "stanzas", lambda _: list(made.stanzas)), (store, "tips", lambda _: {}),
             (store, "databases", lambda _: {name: each.database for name, each in made.stanzas.items()})]:

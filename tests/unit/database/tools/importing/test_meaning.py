@@ -3,7 +3,8 @@ import types
 
 import pytest
 
-from fluxpg.importing import errors, pinning, roles, source
+from fluxpg.common import pinning
+from fluxpg.importing import errors, roles, source
 from fluxpg.importing.arguments import initdb_options
 from fluxpg.importing.source import Source, ignores_our_slot
 

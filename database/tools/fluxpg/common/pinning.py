@@ -6,9 +6,8 @@ from collections.abc import Iterable, Iterator
 
 import psycopg2
 
-from ..common import habits
-from ..common.session import Session, identifier
-from . import catalog
+from . import catalog, habits
+from .session import Session, identifier
 
 Pins = dict[int, tuple[str, str]]
 
