@@ -13,8 +13,7 @@ from typing import NamedTuple
 from ..common import child, majors, owners, partitions
 from ..common.loading import EMPTIES_PATH, own_encoding
 from ..common.refusals import Defect, Uncomputed
-from ..common.session import identifier
-from ..common.text import counted, printable, some, span, utc
+from ..common.text import counted, printable, quoted, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, patience, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
@@ -36,7 +35,7 @@ class Table(NamedTuple):
     unlogged: bool
 
     def quoted(self) -> str:
-        return ".".join('"' + part.replace('"', '""') + '"' for part in self[:2])
+        return quoted(self.schema, self.name)
 
     def __str__(self) -> str:
         return printable(f"{self.schema}.{self.name}")
@@ -64,7 +63,7 @@ class Choice(NamedTuple):
 def named(typed: str, tables: list[Table]) -> list[Table]:
     """The name as it is, or else as SQL reads it. It is no pattern."""
     def spellings(table: Table) -> list[set[str]]:
-        schemas, names = ({'"' + part.replace('"', '""') + '"', part} for part in table[:2])
+        schemas, names = ({quoted(part), part} for part in table[:2])
         return [names if table.visible or table.schema == "public" else set(), {f"{schema}.{name}" for schema in schemas for name in names},
                 names]
 
@@ -198,11 +197,11 @@ def _print_columns(server: Server, major: int, request: Request, choice: Choice,
     with server.session(choice.database) as session:
         names = session.column("SELECT attname FROM pg_attribute WHERE attrelid = %s::regclass AND attnum > 0 AND NOT attisdropped",
                                table.quoted())
+        statement = f"COPY (SELECT {session.identifiers(request.columns)} FROM {session.identifier(table.schema, table.name)}) TO STDOUT"
     if unknown := [name for name in request.columns if name not in names]:
         raise Failed(f"{table} had no column {some(unknown)} at that time. It had: {some(names)}")
     environment = {**server.environment(choice.database), "PGCLIENTENCODING": "UTF8"}
     environment["PGOPTIONS"] += f" -c datestyle=ISO -c intervalstyle=postgres {copy_back.OPTIONS} {owners.OPTION}"
-    statement = f"COPY (SELECT {', '.join(map(identifier, request.columns))} FROM {table.quoted()}) TO STDOUT"
     print_output([f"{majors.programs(major)}/psql", "-X", f"--command={statement}"], environment, progress)
 
 

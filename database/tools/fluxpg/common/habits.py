@@ -1,7 +1,7 @@
 """The settings of the application's sessions. Functions that are declared as immutable often depend on them all the same."""
 import re
 
-from .session import Session, literal
+from .session import Session
 
 NAMES = ["TimeZone", "DateStyle", "IntervalStyle", "lc_numeric", "lc_time", "default_text_search_config"]
 DEFAULTS = "SELECT name, reset_val FROM pg_settings WHERE name = ANY (%s)"
@@ -24,7 +24,7 @@ FROM pg_settings s WHERE name = ANY (%s)"""
 def _usable(source: Session, target: Session) -> dict[str, str]:
     """Those of the source database's owner. The target may lack a locale, for example."""
     found = {name: source.value(OF_OWNER, name) or default for name, default in source.pairs(DEFAULTS, NAMES).items()}
-    return {name: value for name, value in found.items() if not target.attempt(f"SET LOCAL {name} = {literal(value)}")}
+    return {name: value for name, value in found.items() if not target.attempt(f"SET LOCAL {name} = %s", value)}
 
 
 def of_owner(session: Session) -> dict[str, str]:
@@ -35,7 +35,7 @@ def of_owner(session: Session) -> dict[str, str]:
 def of_role(session: Session, role: int) -> dict[str, str]:
     """All NAMES, as a login of that role gets them. A login ignores a value that the server refuses."""
     found = session.pairs(OF_ROLE, role, NAMES)
-    usable = {name: value for name, value in found.items() if not session.attempt(f"SET LOCAL {name} = {literal(value)}")}
+    usable = {name: value for name, value in found.items() if not session.attempt(f"SET LOCAL {name} = %s", value)}
     return session.pairs(DEFAULTS, NAMES) | usable
 
 

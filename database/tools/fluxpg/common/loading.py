@@ -10,7 +10,8 @@ from typing import Any, NamedTuple
 from . import checks, child, habits, refusals
 from .errors import Failed
 from .refusals import Refusal, Uncomputed
-from .session import Session, identifier
+from .session import Session
+from .text import quoted
 
 HAS_MONEY = ("SELECT EXISTS (SELECT FROM pg_attribute WHERE atttypid IN ('money'::regtype, 'money[]'::regtype) "
              "UNION ALL SELECT FROM pg_type WHERE typbasetype = 'money'::regtype)")
@@ -133,7 +134,7 @@ class Loader(NamedTuple):
                 return []
             # A generated column may read a table that came later.
             names = [origin.rows(NAME_OF_TABLE, each.table)[0] for each in refused]
-            return self._pipe_tables(origin, [f"--table={identifier(schema)}.{identifier(name)}" for schema, name, _ in names])
+            return self._pipe_tables(origin, [f"--table={quoted(schema, name)}" for schema, name, _ in names])
 
     def _pipe_tables(self, origin: Session, only: list[str]) -> list[Refusal]:
         log = self._pipe(origin, only, self.target.with_settings(FOR_EACH_OBJECT), "--verbose")

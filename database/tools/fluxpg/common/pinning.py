@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator
 import psycopg2
 
 from . import catalog, habits
-from .session import Session, identifier
+from .session import Session
+from .text import quoted
 
 Pins = dict[int, tuple[str, str]]
 
@@ -44,7 +45,7 @@ JOIN pg_namespace n ON n.oid = schema WHERE {catalog.USERS}"""
 
 def unqualified(body: str) -> set[str]:
     words = re.findall(r'(?<![.\w"])(?:"((?:[^"]|"")+)"|(\w+))(?![\w"]|\s*\.)', body)
-    return {quoted.replace('""', '"') or word.lower() for quoted, word in words} | set(re.findall(r"[-+*/<>=~!@#%^&|`?]+", body))
+    return {name.replace('""', '"') or word.lower() for name, word in words} | set(re.findall(r"[-+*/<>=~!@#%^&|`?]+", body))
 
 
 class Functions:
@@ -90,7 +91,7 @@ class Functions:
 
     def pins(self, search_path: str, called: Iterable[int] | None = None) -> Pins:
         """With `called`, only for these functions and for what they call."""
-        listed = [quoted.replace('""', '"') or word.lower() for quoted, word in re.findall(r'"((?:[^"]|"")+)"|([^,\s]+)', search_path)]
+        listed = [name.replace('""', '"') or word.lower() for name, word in re.findall(r'"((?:[^"]|"")+)"|([^,\s]+)', search_path)]
         listed = [name for name in listed if name != "$user"]
         found = {}
         for oid in self._schemas if called is None else self._reached((each, False) for each in called):
@@ -100,7 +101,7 @@ class Functions:
                 own = [home] if home in others else []
                 # With one schema for each tenant, all have the same names, and each client sets the path to its tenant's schema.
                 likely = own + listed if oid in self._with_namesakes else listed + own
-                found[oid] = function, ", ".join(map(identifier, [*likely, *sorted(others - {home})]))
+                found[oid] = function, ", ".join(map(quoted, [*likely, *sorted(others - {home})]))
         return found
 
 

@@ -2,11 +2,12 @@
 import contextlib
 import json
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import psycopg2
 import psycopg2.extensions
+import psycopg2.sql
 
 # A host that vanishes must not keep its locks in the source.
 SETTINGS = {"search_path": "pg_catalog, pg_temp",
@@ -16,14 +17,6 @@ SETTINGS = {"search_path": "pg_catalog, pg_temp",
             "default_transaction_isolation": "read committed", "synchronous_commit": "local", "tcp_keepalives_idle": "10",
             "tcp_keepalives_interval": "3", "tcp_keepalives_count": "3"}
 CONFORMING = "-c standard_conforming_strings=on"
-
-
-def identifier(name: str) -> str:
-    return '"' + name.replace('"', '""') + '"'
-
-
-def literal(text: str) -> str:
-    return "'" + text.replace("'", "''") + "'"
 
 
 class Session:
@@ -52,6 +45,17 @@ class Session:
 
     def __exit__(self, *_: object) -> None:
         self.connection.close()
+
+    def identifier(self, *names: str) -> str:
+        """Several names make a qualified one. A statement that has the result must have no values, because a name may have a %."""
+        return psycopg2.sql.Identifier(*names).as_string(self.connection)
+
+    def identifiers(self, names: Iterable[str]) -> str:
+        return ", ".join(map(self.identifier, names))
+
+    def literal(self, text: str) -> str:
+        """For a part of a statement that is put together from several. Otherwise pass the text as a value."""
+        return psycopg2.sql.Literal(text).as_string(self.connection)
 
     def rows(self, statement: str, *values: Any) -> list[tuple[Any, ...]]:
         cursor = self.connection.cursor()
@@ -84,11 +88,11 @@ class Session:
             raise
         self.rows(end)
 
-    def attempt(self, statement: str) -> psycopg2.Error | None:
+    def attempt(self, statement: str, *values: Any) -> psycopg2.Error | None:
         """Returns the error with which the server refuses it."""
         try:
             with self.transaction():
-                self.rows(statement)
+                self.rows(statement, *values)
         except psycopg2.Error as error:
             if self.connection.closed:
                 raise

@@ -1,4 +1,4 @@
-"""Times and sizes for people."""
+"""Times, sizes and names for people."""
 import time
 
 
@@ -16,6 +16,11 @@ def utc(seconds: float) -> str:
 def printable(name: str) -> str:
     """A name of the user's must not control the terminal."""
     return "".join(letter if letter.isprintable() else "?" for letter in name)
+
+
+def quoted(*names: str) -> str:
+    """As a person would type a name in SQL: for sentences, options of pg_dump and search paths. Statements use Session.identifier."""
+    return ".".join('"' + name.replace('"', '""') + '"' for name in names)
 
 
 def some(names: list[str]) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from ..common import catalog, fields
-from ..common.session import Session, literal
+from ..common.session import Session
 from . import old_records, record, sequences
 from .errors import some
 from .record import Record
@@ -20,7 +20,7 @@ SELECT name, concat_ws(' ', id, (SELECT xmin FROM pg_type WHERE oid = reltype), 
                        (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = id)),
   p.oid IS NOT NULL AND pubinsert AND pubupdate AND pubdelete AND pubtruncate, relpersistence = 'u'
 FROM (SELECT {catalog.NAME}, c.oid, reltype, relpersistence FROM {catalog.RELATIONS} AND relkind = 'r') found (name, id)
-LEFT JOIN (pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid AND pubname = {{}}) ON prrelid = id"""
+LEFT JOIN (pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid AND pubname = %s) ON prrelid = id"""
 SUBSCRIBED = f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND c.oid IN (SELECT srrelid FROM pg_subscription_rel)"
 # An asynchronous commit may lie beyond the flushed position. But on a new page, the position to insert is past the page's header,
 # where replication would not arrive before the next write.
@@ -44,7 +44,7 @@ def read(target: Session) -> Arrived:
 
 
 def versions(origin: Session, slot: str) -> dict[str, str]:
-    return origin.pairs(TABLES.format(literal(slot)))
+    return origin.pairs(TABLES, slot)
 
 
 def set_equal(target: Session, imported: Record, now: dict[str, str]) -> None:
@@ -79,7 +79,7 @@ def watch(origin: Session, target: Session, imported: Record, received: str | No
     """Returns the gaps. `received` is None while the subscription does not run."""
     moment, position = origin.value(catalog.NOW), origin.value(POSITION)
     equal = {name: version for name, version in {**imported.tables, **target.note(record.TABLES_ROLE)}.items() if version}
-    theirs = origin.rows(TABLES.format(literal(imported.slot)))
+    theirs = origin.rows(TABLES, imported.slot)
     subscribed = set(target.column(SUBSCRIBED))
     gaps = find_gaps(theirs, subscribed, old_records.versions(equal, theirs, subscribed))
     known = read(target)

@@ -3,7 +3,7 @@ import re
 
 import psycopg2
 
-from ..common.session import Session, identifier, literal
+from ..common.session import Session
 from .incomplete import Missing
 from .roles import Names, is_reserved
 
@@ -48,7 +48,7 @@ class Settings:
 
     def apply(self, target: Session, names: Names, chosen: list[str], options: list[str]) -> None:
         """The server's become the database's, except the `chosen` of POSTGRES_SETTINGS and those that `options` of initdb set."""
-        database = identifier(target.value("SELECT current_database()"))
+        database = target.identifier(target.value("SELECT current_database()"))
         ours = target.pairs(DEFAULTS, OF_RESULTS)
         prefixes = tuple(prefix for option in options for prefix in OF_INITDB.get(option, "").split())
         for name, value in self.of_server.items():
@@ -62,7 +62,7 @@ class Settings:
             if role in names.dropped or (not role and name == "default_transaction_read_only"):  # it has stopped the application
                 continue
             for each in {names.here(role), *([role] if role == names.replaced and not is_reserved(role) else [])}:
-                subject = f"ROLE {identifier(each)}" + f" IN DATABASE {database}" * (here or each == "postgres")
+                subject = f"ROLE {target.identifier(each)}" + f" IN DATABASE {database}" * (here or each == "postgres")
                 if each == "postgres" and database == '"postgres"':
                     self.notes.append(Missing(f"The setting {name} of postgres is left out, because the cluster uses that role."))
                 else:
@@ -75,16 +75,18 @@ class Settings:
         """`$user` in the search path names another schema after a role was renamed."""
         for old, new in names.renamed.items():
             path = self.search_path(old)
-            if '"$user"' in path and target.value("SELECT to_regnamespace(%s)", identifier(old)):
-                self._set(target, f"ROLE {identifier(new)} IN DATABASE {database}", "search_path", path.replace('"$user"', identifier(old)))
+            schema = target.identifier(old)
+            if '"$user"' in path and target.value("SELECT to_regnamespace(%s)", schema):
+                self._set(target, f"ROLE {target.identifier(new)} IN DATABASE {database}", "search_path", path.replace('"$user"', schema))
 
     def _set(self, target: Session, subject: str, name: str, value: str) -> bool:
-        change = f"ALTER {subject} SET {identifier(name)}"
+        change = f"ALTER {subject} SET {target.identifier(name)}"
+        text = target.literal(value)
         try:
             if name not in LEFT_OUT:
                 # Stored text is a literal, except for a list of names, which only set_config() reads.
-                target.rows(f"SELECT set_config('search_path', {literal(value)}, true); {change} FROM CURRENT" if name == "search_path"
-                            else f"{change} TO {literal(value)}")
+                target.rows(f"SELECT set_config('search_path', {text}, true); {change} FROM CURRENT" if name == "search_path"
+                            else f"{change} TO {text}")
                 return True
         except psycopg2.DatabaseError:
             if target.connection.closed:

@@ -104,7 +104,7 @@ def _changed(origin: Session, copied: Baseline) -> list[str]:
     if copied.snapshot and origin.value(QUIET_SNAPSHOT) == copied.snapshot:
         return moved
     found = tables.described(origin)
-    answers = reader.answers(origin, [rows.question(table, copied.hashes_alike) for table in found])
+    answers = reader.answers(origin, [rows.question(origin, table, copied.hashes_alike) for table in found])
     checksums = {name: rows.checksum_of(answer) for name, answer in answers.items()}
     return _differing(copied.contents, _contents(origin, found, checksums)) + moved
 

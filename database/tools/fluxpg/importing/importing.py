@@ -11,7 +11,7 @@ import psycopg2
 from ..common import catalog, pinning
 from ..common.errors import Failed
 from ..common.loading import analyze
-from ..common.session import Session, identifier, literal
+from ..common.session import Session
 from . import arrival, comparison, incomplete, leftovers, lookups, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
@@ -135,10 +135,11 @@ def _create_database(server: Server, roles: Roles, found: source.Source, request
     database = request.database or found.name
     with server.session("template1") as session:
         roles.create(session)
-        session.rows(f"DROP DATABASE IF EXISTS {identifier(database)}")  # initdb's empty `postgres`
-        options = " ".join(f"{name} {literal(value)}" for name, value in found.locale(request.initdb).items())
+        new = session.identifier(database)
+        session.rows(f"DROP DATABASE IF EXISTS {new}")  # initdb's empty `postgres`
+        options = " ".join(f"{name} {session.literal(value)}" for name, value in found.locale(request.initdb).items())
         try:
-            session.rows(f"CREATE DATABASE {identifier(database)} OWNER {identifier(found.owner)} TEMPLATE template0 {options}")
+            session.rows(f"CREATE DATABASE {new} OWNER {session.identifier(found.owner)} TEMPLATE template0 {options}")
         except psycopg2.ProgrammingError as error:
             raise Failed(f"the source's locale does not work here ({first_error(str(error))}): choose another one, such as "
                          "POSTGRES_INITDB_ARGS=--locale=en_US.utf8") from None
@@ -178,7 +179,7 @@ def _copy(server: Server, origin: Session, found: source.Source, request: Reques
         roles.rename(target)
         settings.apply(target, roles.names, list(request.settings), list(request.initdb))
         if database == "postgres":  # Patroni depends on it
-            owner = identifier(roles.names.here(found.owner))
+            owner = target.identifier(roles.names.here(found.owner))
             target.rows(f"ALTER DATABASE postgres OWNER TO postgres; GRANT ALL ON DATABASE postgres TO {owner}")
             target.run_results("SELECT 'GRANT ALL ON SCHEMA public TO ' || %s WHERE to_regnamespace('public') IS NOT NULL", owner)
     tell("all is copied, statistics are collected")

@@ -3,7 +3,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ..common import catalog
-from ..common.session import Session, identifier
+from ..common.session import Session
 from .tables import Pair
 
 PIECE = 4 << 20
@@ -45,11 +45,11 @@ def equalize(pair: Pair, renamed: dict[str, str]) -> tuple[int, int]:
             if oid not in theirs:
                 continue
             size, _, comment, owner, rights = theirs[oid]
-            target.rows(f"SELECT lo_create({oid}::oid); ALTER LARGE OBJECT {oid} OWNER TO {identifier(owner)}")
+            target.rows(f"SELECT lo_create({oid}::oid); ALTER LARGE OBJECT {oid} OWNER TO {target.identifier(owner)}")
             for start in range(0, size, PIECE):
                 target.rows("SELECT lo_put(%s::oid, %s, %s)", oid, start, origin.value("SELECT lo_get(%s::oid, %s, %s)", oid, start, PIECE))
             target.rows(f"COMMENT ON LARGE OBJECT {oid} IS %s", comment)
             for right, role, may_grant in rights:
-                target.rows(f"GRANT {right} ON LARGE OBJECT {oid} TO {identifier(role) if role else 'PUBLIC'}"
+                target.rows(f"GRANT {right} ON LARGE OBJECT {oid} TO {target.identifier(role) if role else 'PUBLIC'}"
                             + " WITH GRANT OPTION" * (may_grant == "true"))
     return len(theirs), len(changed)

@@ -1,6 +1,5 @@
 """Indexes that exist while the source is followed. Without one, each update of a table without a key would read the whole table."""
 from ..common.session import Session
-from .tables import listed
 
 PREFIX = "fluxpg_import_lookup_"
 MOST_COLUMNS = 4
@@ -30,9 +29,9 @@ def narrow(target: Session, table: str) -> bool:
 def _make(target: Session, table: str, number: int, is_narrow: bool = False) -> None:
     target.rows(f"ANALYZE {table}")
     sortable = [(name, is_fixed) for name, is_fixed in target.rows(COLUMNS, table)
-                if not target.attempt(f"SELECT FROM ONLY {table} ORDER BY {listed([name])} LIMIT 0")]
+                if not target.attempt(f"SELECT FROM ONLY {table} ORDER BY {target.identifier(name)} LIMIT 0")]
     for columns in ([name for name, _ in sortable if not is_narrow], [name for name, is_fixed in sortable if is_fixed]):
-        if columns and not target.attempt(f"CREATE INDEX {PREFIX}{number} ON {table} ({listed(columns[:MOST_COLUMNS])})"):
+        if columns and not target.attempt(f"CREATE INDEX {PREFIX}{number} ON {table} ({target.identifiers(columns[:MOST_COLUMNS])})"):
             return
 
 

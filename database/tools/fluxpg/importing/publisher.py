@@ -9,7 +9,7 @@ import psycopg2.extras
 
 from ..common import catalog
 from ..common.errors import Failed
-from ..common.session import Session, identifier
+from ..common.session import Session
 from .arguments import Address
 from .errors import first_error, some
 
@@ -153,7 +153,7 @@ def remove(source: Session, start: str, ends_senders: bool = True) -> list[str]:
                 time.sleep(0.05)
         tables = published(source, name)
         for first in range(0, len(tables), TABLES_AT_ONCE):  # DROP PUBLICATION would lock all of its entries at once
-            source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {identifier(name)} DROP TABLE "
+            source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {source.identifier(name)} DROP TABLE "
                            + ", ".join(f"ONLY {table}" for table in tables[first:first + TABLES_AT_ONCE]))
-        source.rows(f"DROP PUBLICATION IF EXISTS {identifier(name)}")
+        source.rows(f"DROP PUBLICATION IF EXISTS {source.identifier(name)}")
     return names

@@ -12,7 +12,7 @@ from typing import Any
 import psycopg2
 
 from ..common import catalog
-from ..common.session import Session, identifier, literal
+from ..common.session import Session
 from . import clients
 from .clients import READ_ONLY
 
@@ -28,7 +28,7 @@ def is_on(origin: Session) -> bool:
 
 def _change(origin: Session, value: str | None) -> str:
     database = origin.value("SELECT quote_ident(current_database())")
-    return f"ALTER DATABASE {database} " + (f"RESET {READ_ONLY}" if value is None else f"SET {READ_ONLY} = {literal(value)}")
+    return f"ALTER DATABASE {database} " + (f"RESET {READ_ONLY}" if value is None else f"SET {READ_ONLY} = {origin.literal(value)}")
 
 
 def by_hand(origin: Session, value: str | None = None) -> str:
@@ -45,7 +45,7 @@ def _noted(origin: Session, publication: str) -> dict[str, Any]:
 
 def _note(origin: Session, publication: str, note: dict[str, Any]) -> None:
     text = catalog.OUR_COMMENT + json.dumps(note) if note else None
-    origin.rows(f"COMMENT ON PUBLICATION {identifier(publication)} IS %s", text)
+    origin.rows(f"COMMENT ON PUBLICATION {origin.identifier(publication)} IS %s", text)
 
 
 def undo(origin: Session, publication: str) -> bool:
@@ -59,7 +59,7 @@ def undo(origin: Session, publication: str) -> bool:
             note["ends_clients_until"] = origin.value("SELECT (clock_timestamp() + '1s')::text")
             _note(origin, publication, note)
     if moment := note.get("ends_clients_until"):  # a session keeps the setting with which it began
-        clients.end(origin, f"coalesce(backend_start < {literal(moment)}, true)")
+        clients.end(origin, f"coalesce(backend_start < {origin.literal(moment)}, true)")
     _note(origin, publication, {})
     return True
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 import psycopg2
 
 from ..common.errors import Failed
-from ..common.session import Session, identifier
+from ..common.session import Session
 from .errors import first_error
 from .schema import Entry
 
@@ -142,4 +142,5 @@ class Redefinition:
         ours = self.target.pairs("SELECT nspname, nspowner::regrole::text FROM pg_namespace")
         for name, owner in owners.items():
             if ours.get(name) != owner:
-                self.target.rows(f"CREATE SCHEMA IF NOT EXISTS {identifier(name)}; ALTER SCHEMA {identifier(name)} OWNER TO {owner}")
+                schema = self.target.identifier(name)
+                self.target.rows(f"CREATE SCHEMA IF NOT EXISTS {schema}; ALTER SCHEMA {schema} OWNER TO {owner}")

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from psycopg2.extensions import encrypt_password
 
 from ..common import catalog, owners
-from ..common.session import Session, identifier, literal
+from ..common.session import Session
 from .errors import some
 from .incomplete import Missing
 
@@ -85,19 +85,20 @@ class Roles:
         row = self.rows[role]
         return " ".join([*("NO" * (not row[column]) + word for column, word in ATTRIBUTES.items()),
                          f"CONNECTION LIMIT {row['rolconnlimit']}",
-                         *([f"VALID UNTIL {literal(row['rolvaliduntil'])}"] if row["rolvaliduntil"] else [])])
+                         *([f"VALID UNTIL {self.source.literal(row['rolvaliduntil'])}"] if row["rolvaliduntil"] else [])])
 
     def create(self, target: Session) -> None:
         if self.bootstrap != "postgres":
             _rename(target, "postgres", self.bootstrap)
         for role in self.rows.keys() - {self.bootstrap}:
-            target.rows(f"CREATE ROLE {identifier(role)} {self._options(role)}")
+            target.rows(f"CREATE ROLE {target.identifier(role)} {self._options(role)}")
         _add_members(target, self.source.rows(catalog.MEMBERSHIPS))
 
     @contextlib.contextmanager
     def lent_power(self, target: Session) -> Iterator[None]:
         """Only a superuser can be given some objects, but it keeps them when it is no longer one."""
-        roles = [identifier(role) for role in self.source.column(OWN_AS_SUPERUSERS) if not self.rows.get(role, {"rolsuper": 1})["rolsuper"]]
+        owning = self.source.column(OWN_AS_SUPERUSERS)
+        roles = [target.identifier(role) for role in owning if not self.rows.get(role, {"rolsuper": 1})["rolsuper"]]
         for role in roles:
             target.rows(f"ALTER ROLE {role} SUPERUSER")
         yield
@@ -109,20 +110,22 @@ class Roles:
         """Within a transaction after the copy, all roles exist and have the source's names. It had `memberships` before."""
         steps = []
         for number, (old, new) in enumerate(self.names.renamed.items()):
-            steps += [(old, f"fluxpg_import_aside_{number}")] * bool(target.value("SELECT to_regrole(%s)", identifier(old))) + [(new, old)]
+            if target.value("SELECT to_regrole(%s)", target.identifier(old)):
+                steps.append((old, f"fluxpg_import_aside_{number}"))
+            steps.append((new, old))
         for old, new in steps:
             _rename(target, old, new)
         added = {role for role in self.rows if not is_reserved(role)} - set(target.column("SELECT rolname FROM pg_roles"))
         for role in added:
-            target.rows(f"CREATE ROLE {identifier(role)} {self._options(role)}")
+            target.rows(f"CREATE ROLE {target.identifier(role)} {self._options(role)}")
         now = self.source.rows(catalog.MEMBERSHIPS)
         before: set[tuple[Any, ...]] = {tuple(each) for each in memberships}
         for role, member, *_ in before - set(now):
-            target.attempt(f"REVOKE {identifier(role)} FROM {identifier(member)} CASCADE")
+            target.attempt(f"REVOKE {target.identifier(role)} FROM {target.identifier(member)} CASCADE")
         _add_members(target, set(now) - before)
         was = self.names.replaced or self.user
         demoted = self.user != "postgres" and self.rows.get(was, {}).get("rolsuper")
-        target.rows(f"ALTER ROLE {identifier(was)} SUPERUSER" if demoted else "SELECT")
+        target.rows(f"ALTER ROLE {target.identifier(was)} SUPERUSER" if demoted else "SELECT")
         with self.lent_power(target):
             yield
         for new, old in reversed(steps):
@@ -133,21 +136,21 @@ class Roles:
 
     def grant(self, target: Session) -> None:
         """What a dump of one database lacks."""
-        database = identifier(target.value("SELECT current_database()"))
+        database = target.identifier(target.value("SELECT current_database()"))
         target.rows(f"REVOKE ALL ON DATABASE {database} FROM PUBLIC")
         for right, grantee in self.source.rows(f"SELECT privilege_type, {GRANTEE} FROM pg_database, aclexplode(coalesce(datacl, "
                                                "acldefault('d', datdba))) WHERE datname = current_database()"):
             target.rows(f"GRANT {right} ON DATABASE {database} TO {grantee}")
         parameters = f"SELECT privilege_type, parname, {GRANTEE} FROM pg_parameter_acl, aclexplode(paracl)"
         for right, name, grantee in self.source.rows(parameters) if self.source.major >= 15 else ():
-            target.rows(f"GRANT {right} ON PARAMETER {identifier(name)} TO {grantee}")
+            target.rows(f"GRANT {right} ON PARAMETER {target.identifier(name)} TO {grantee}")
         # An owner may restore its own dump. The extension's objects stay the superuser's.
         owners.give_extensions(target, self.source.pairs("SELECT extname, pg_get_userbyid(extowner) FROM pg_extension "
                                                          "WHERE extname <> 'plpgsql'"))
 
     def rename(self, target: Session) -> None:
         for role in self.names.dropped:
-            target.rows("REASSIGN OWNED BY {0} TO CURRENT_USER; DROP OWNED BY {0}; DROP ROLE {0}".format(identifier(role)))
+            target.rows("REASSIGN OWNED BY {0} TO CURRENT_USER; DROP OWNED BY {0}; DROP ROLE {0}".format(target.identifier(role)))
         for old, new in self.names.renamed.items():
             _rename(target, old, new)
             self.notes.append(f"{new} has taken the place of the database's owner {old}, with its objects and rights."
@@ -162,25 +165,25 @@ class Roles:
             self.notes.append(f"These are superusers as in the source, so they can log in only from TRUSTED_NETWORKS: {some(supers)}.")
 
     def _make_user(self, target: Session) -> None:
-        before, user = self.names.replaced or self.user, identifier(self.user)
+        before, user = self.names.replaced or self.user, target.identifier(self.user)
         if before not in self.rows:
             target.rows(f"CREATE ROLE {user}")
             return
         if self.rows[before]["rolsuper"]:
             self.notes.append(self._demote(target))
         if self.names.replaced and not is_reserved(before):
-            target.rows(f"CREATE ROLE {identifier(before)} {self._options(before).replace('NOINHERIT', 'INHERIT')} IN ROLE {user}")
+            target.rows(f"CREATE ROLE {target.identifier(before)} {self._options(before).replace('NOINHERIT', 'INHERIT')} IN ROLE {user}")
         target.rows(f"ALTER ROLE {user} NOLOGIN")  # set-up-database lets it in, with its password
 
     def _demote(self, target: Session) -> str:
         """POSTGRES_USER is no superuser, but still reaches all rows. Returns the note."""
-        user = identifier(self.user)
+        user = target.identifier(self.user)
         target.run_results("WITH given AS (SELECT %s::regrole::oid) " + TAKE_BACK, user)
         secured: bool = target.value("SELECT EXISTS (SELECT FROM pg_class WHERE relrowsecurity)")
         target.rows(f"ALTER ROLE {user} NOSUPERUSER NOCREATEROLE NOREPLICATION INHERIT CREATEDB {'NO' * (not secured)}BYPASSRLS")
         for role in target.column(f"SELECT rolname FROM pg_roles WHERE rolname IN ({OWNERS}) AND rolname <> %s AND NOT EXISTS (SELECT FROM "
                                   "pg_roles s WHERE s.rolsuper AND pg_has_role(pg_roles.oid, s.oid, 'MEMBER'))", self.user):
-            target.attempt(f"GRANT {identifier(role)} TO {user}")  # that role may be a member of this one
+            target.attempt(f"GRANT {target.identifier(role)} TO {user}")  # that role may be a member of this one
         for statement in target.column(OF_SUPERUSERS):
             target.rows(statement + user)
         return (f"{self.user} is no superuser here. It may use all tables, and is a member of their other owners"
@@ -203,7 +206,7 @@ class Roles:
             if self._has_our_password(role):  # libpq computes the secret, so that no log gets the password
                 secret = encrypt_password(self.password, name, target.connection, "scram-sha-256")  # type: ignore[no-untyped-call]
             if secret.startswith("SCRAM-"):
-                target.rows(f"ALTER ROLE {identifier(name)} PASSWORD {literal(secret)}")
+                target.rows(f"ALTER ROLE {target.identifier(name)} PASSWORD {target.literal(secret)}")
             elif row["rolcanlogin"] and secret:
                 self.notes.append(Missing(f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}."))
 
@@ -212,7 +215,7 @@ def _add_members(target: Session, memberships: Iterable[tuple[Any, ...]]) -> Non
     for role, member, admin, inherit, may_set in memberships:
         options = f"WITH ADMIN {admin}, INHERIT {inherit}, SET {may_set}" if target.major >= 16 else "WITH ADMIN OPTION" * admin
         if role != "pg_database_owner":
-            target.rows(f"GRANT {identifier(role)} TO {identifier(member)} {options}")
+            target.rows(f"GRANT {target.identifier(role)} TO {target.identifier(member)} {options}")
 
 
 def _rename(session: Session, old: str, new: str) -> None:

@@ -8,11 +8,11 @@ from typing import NamedTuple
 
 import psycopg2
 
-from ..common.session import Session, identifier, literal
+from ..common.session import Session
 from . import lookups
 from .errors import some
 from .incomplete import Missing
-from .tables import Pair, Question, Table, listed
+from .tables import Pair, Question, Table
 
 TRUNCATE_FROM = 10_000_000  # bytes. TRUNCATE waits for all who read the table here
 TOO_LONG = "54000"
@@ -31,9 +31,10 @@ class Checksum(NamedTuple):
     generated: str
 
 
-def question(table: Table, hashes_alike: bool) -> Question:
+def question(origin: Session, table: Table, hashes_alike: bool) -> Question:
     def total(columns: list[str]) -> str:
-        row = f'ROW({listed(sorted(columns))})::text COLLATE pg_catalog."C"'  # partitions may order their columns in other ways
+        listed = origin.identifiers(sorted(columns))  # partitions may order their columns in other ways
+        row = f'ROW({listed})::text COLLATE pg_catalog."C"'
         number = (f"pg_catalog.hashtextextended({row}, 0)" if hashes_alike else
                   f"('x' || pg_catalog.md5(pg_catalog.convert_to({row}, 'UTF8')))::bit(64)::bigint")
         return f"coalesce(pg_catalog.sum({number}), 0)" if columns else "0"
@@ -48,7 +49,7 @@ def checksum_of(answer: str) -> Checksum:
 
 def checksums(pair: Pair, tables: Sequence[Table]) -> list[tuple[Table, Checksum, Checksum]]:
     """The source's, and ours: the number of rows, and the sum of a 64-bit hash of each row's text."""
-    theirs, ours = pair.both([question(table, pair.hashes_alike) for table in tables])
+    theirs, ours = pair.both([question(pair.origin, table, pair.hashes_alike) for table in tables])
     return [(table, checksum_of(theirs[table.name]), checksum_of(ours[table.name])) for table in tables]
 
 
@@ -65,7 +66,8 @@ def _only_moved(found: list[tuple[Table, Checksum, Checksum]]) -> set[str]:
 
 def pipe(pair: Pair, table: Table, condition: str = "true") -> None:
     """Adds the source's rows to ours. After an error the caller must roll back, because a part may have arrived."""
-    columns, form = listed(table.columns), f"(ENCODING {literal(pair.encoding)})"
+    columns = pair.origin.identifiers(table.columns)
+    form = f"(ENCODING {pair.origin.literal(pair.encoding)})"
     out, into = os.pipe()
 
     def read() -> None:
@@ -107,17 +109,17 @@ class Key(NamedTuple):
 def key_of(origin: Session, table: Table) -> Key:
     parts = origin.rows(KEY, table.oid)
     return Key([name for name, _, _ in parts] or table.columns,
-               [f"changed.{identifier(name)}::{kind} {equals} (given.value ->> {at})::{kind}"
+               [f"changed.{origin.identifier(name)}::{kind} {equals} (given.value ->> {at})::{kind}"
                 for at, (name, kind, equals) in enumerate(parts)])
 
 
 def copy_by_key(pair: Pair, table: Table, key: Key, values: Collection[Sequence[str]]) -> bool:
     """In a transaction. False if the rows do not fit to the others, so that the whole table must be compared."""
-    given = literal(json.dumps(list(values) if key.comparisons else ["".join(each) for each in values], ensure_ascii=False))
+    given = pair.origin.literal(json.dumps(list(values) if key.comparisons else ["".join(each) for each in values], ensure_ascii=False))
     if key.comparisons:
         condition = f"EXISTS (SELECT FROM pg_catalog.json_array_elements({given}) given WHERE {' AND '.join(key.comparisons)})"
     else:  # It may choose more rows than have changed, but the same ones on both sides.
-        text = " || ".join(["''", *(f'pg_catalog.concat({identifier(name)}) COLLATE pg_catalog."C"' for name in key.columns)])
+        text = " || ".join(["''", *(f'pg_catalog.concat({pair.origin.identifier(name)}) COLLATE pg_catalog."C"' for name in key.columns)])
         condition = f"{text} IN (SELECT pg_catalog.json_array_elements_text({given}))"
     try:
         _replace(pair, table, condition)

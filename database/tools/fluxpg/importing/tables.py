@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 from ..common import catalog, partitions
-from ..common.session import Session, identifier, literal
+from ..common.session import Session
 
 LOCKS_AT_ONCE = 40  # PostgreSQL has room for 64 for each session
 COLUMNS = "ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND {} ORDER BY attnum)"
@@ -38,10 +38,6 @@ def described(origin: Session, slot: str = "", kind: str = "r") -> list[Table]:
     cursor = origin.connection.cursor()
     cursor.execute(DESCRIBED, {"slot": slot, "kind": kind})
     return [Table(*row) for row in cursor.fetchall()]
-
-
-def listed(columns: Sequence[str]) -> str:
-    return ", ".join(map(identifier, columns))
 
 
 class Question(NamedTuple):
@@ -80,7 +76,7 @@ class Pair:
         found: dict[str, str] = {}
         for batch in batches:
             with self.reading(session):
-                found |= session.pairs(" UNION ALL ".join(f"SELECT {literal(name)}, ({query})::text" for name, _, query in batch))
+                found |= session.pairs(" UNION ALL ".join(f"SELECT {session.literal(name)}, ({query})::text" for name, _, query in batch))
         return found
 
     def both(self, questions: Sequence[Question]) -> tuple[dict[str, str], dict[str, str]]:

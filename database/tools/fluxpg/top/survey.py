@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 import psycopg2
 
 from .. import contract
-from ..common.session import Session, identifier
+from ..common.session import Session
 
 Row = dict[str, Any]
 
@@ -60,7 +60,7 @@ def _statements(login: dict[str, Any], databases: list[str]) -> list[Row] | None
     for database in databases:
         with _open(login, database) as session:
             if schema := session.value(SCHEMA):
-                return _rows(session, STATEMENTS.format(schema=identifier(schema)))
+                return _rows(session, STATEMENTS.format(schema=session.identifier(schema)))
     return None
 
 

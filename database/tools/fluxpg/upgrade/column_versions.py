@@ -7,7 +7,7 @@ import subprocess
 
 from ..common import majors
 from ..common.errors import Failed
-from ..common.session import identifier
+from ..common.text import quoted
 from .servers import Server
 
 SETTING = "composite_type_mismatch"  # came with the versions
@@ -33,5 +33,5 @@ def require_none_needed(server: Server, old: int, new: int) -> None:
         return
     for database, session in server.databases():
         if columns := session.column(STORED_COMPOSITES):
-            raise Failed(f"the database {identifier(database)} stores composite values in {', '.join(columns[:8])}, which this image's "
+            raise Failed(f"the database {quoted(database)} stores composite values in {', '.join(columns[:8])}, which this image's "
                          f"PostgreSQL {new} is too old to take over; use an image with a later release of {new}, or another type there")

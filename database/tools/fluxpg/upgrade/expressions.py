@@ -10,8 +10,8 @@ import psycopg2
 from psycopg2.errorcodes import INSUFFICIENT_PRIVILEGE
 
 from ..common.errors import Failed
-from ..common.session import Session, identifier
-from ..common.text import some
+from ..common.session import Session
+from ..common.text import quoted, some
 from . import indexes, programs
 from .servers import Server
 from .writers import Writer, Writers
@@ -64,7 +64,7 @@ def _result(session: Session, writer: Writer, usual_paths: list[str]) -> Result:
 def _results(session: Session, query: str, owner: str, candidates: list[Writer], usual_paths: list[str]) -> list[Result]:
     """One for each candidate, all from the same rows."""
     with _undone(session, "BEGIN ISOLATION LEVEL REPEATABLE READ", "ROLLBACK"):
-        session.rows(AS_OWNER.format(query=query, owner=identifier(owner)))
+        session.rows(AS_OWNER.format(query=query, owner=session.identifier(owner)))
         session.rows("SET TRANSACTION READ ONLY")
         return [_result(session, writer, usual_paths) for writer in candidates]
 
@@ -74,7 +74,7 @@ def _disagreement(session: Session, index: indexes.Index, first: Writer, other: 
     names += ["search_path"] if first.pins != other.pins else []
     functions = session.column("SELECT unnest(%s::oid[])::regprocedure::text", index.users_functions)
     function = functions[0] if len(functions) == 1 else "..."
-    return (f"the roles {identifier(first.role)} and {identifier(other.role)} can write its table, and get different keys because of "
+    return (f"the roles {quoted(first.role)} and {quoted(other.role)} can write its table, and get different keys because of "
             f"their settings of {some(names)}; give {some(functions)} the right value with ALTER FUNCTION {function} SET {names[0]} = ..., "
             "or drop the index")
 
@@ -100,7 +100,7 @@ def _fault(session: Session, index: indexes.Index, candidates: list[Writer], usu
     if isinstance(result, str):
         return "two rows have the same key; correct its function, or drop the index" if result == "true" else ""
     # See owners_rights.c for the table of a superuser.
-    role = "the owner of its function" if is_superuser else f"the table's owner {identifier(owner)}"
+    role = "the owner of its function" if is_superuser else f"the table's owner {quoted(owner)}"
     cure = f"GRANT that privilege to {role}" if result.pgcode == INSUFFICIENT_PRIVILEGE else "correct its function"
     return f"its keys cannot be computed as {role} ({programs.reason(result.pgerror or '')}); {cure}, or drop the index"
 
@@ -114,4 +114,4 @@ def require_computable(primary: Server) -> None:
         usual_paths = list(dict.fromkeys(path for _, path in writers.usual_pins.values()))
         for index in stale:
             if fault := _fault(session, index, writers.of(index), usual_paths):
-                raise Failed(f"the index {index.name} in the database {identifier(database)} cannot be rebuilt: {fault}")
+                raise Failed(f"the index {index.name} in the database {quoted(database)} cannot be rebuilt: {fault}")

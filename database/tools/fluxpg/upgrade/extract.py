@@ -11,7 +11,7 @@ from pathlib import Path
 from .. import contract
 from ..common import files, majors, private_server
 from ..common.errors import Failed
-from ..common.session import identifier
+from ..common.text import quoted
 from ..common.wal import parse_lsn
 from . import processes, programs, servers
 from .layout import Layout, major_of, system_id, tablespace_links
@@ -74,7 +74,7 @@ def _dump(server: servers.Server, major: int, database: str | None) -> None:
         with server.session() as session:
             names = session.column("SELECT datname FROM pg_database WHERE datallowconn ORDER BY 1")
         if database not in names:
-            raise Failed(f"the old copy has no database {identifier(database)}; it has {', '.join(map(identifier, names))}")
+            raise Failed(f"the old copy has no database {quoted(database)}; it has {', '.join(map(quoted, names))}")
         os.environ["PGDATABASE"] = database  # as an argument, a name with = would count as a connection string
     commands = [["pg_dumpall"]] if database is None else [["pg_dump", f"--section={section}"] for section in SECTIONS]
     for words in commands:

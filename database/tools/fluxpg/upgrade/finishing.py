@@ -4,7 +4,8 @@ from typing import NamedTuple
 from ..common import habits, owners, pinning
 from ..common.errors import Failed
 from ..common.loading import analyze
-from ..common.session import Session, identifier
+from ..common.session import Session
+from ..common.text import quoted
 from . import indexes, programs, statistics
 from .servers import Server
 from .writers import Writers
@@ -25,7 +26,7 @@ def ask(old: Server) -> Before:
 
 def _require(session: Session, statement: str, database: str, cure: str) -> None:
     if error := session.attempt(statement):
-        raise Failed(f"{statement} fails on PostgreSQL {session.major} in the database {identifier(database)} "
+        raise Failed(f"{statement} fails on PostgreSQL {session.major} in the database {quoted(database)} "
                      f"({programs.reason(error.pgerror or '')}); {cure}")
 
 
@@ -45,7 +46,7 @@ def _rebuild(session: Session, database: str, index: indexes.Index, writers: Wri
 def finish(server: Server, major: int, before: Before) -> None:
     for database, session in server.databases():
         for name in session.column(OUTDATED):
-            _require(session, f"ALTER EXTENSION {identifier(name)} UPDATE", database, "drop what is in its way, or the extension")
+            _require(session, f"ALTER EXTENSION {session.identifier(name)} UPDATE", database, "drop what is in its way, or the extension")
         owners.give_extensions(session, before.extensions.get(database, {}))
         writers = Writers(session)
         with pinning.temporarily(session):

@@ -1,8 +1,8 @@
 """What the database has, and an upgrade does not carry over."""
 from collections.abc import Iterator
 
-from ..common.session import Session, identifier
-from ..common.text import some
+from ..common.session import Session
+from ..common.text import quoted, some
 from . import indexes
 from .servers import Server
 
@@ -34,13 +34,13 @@ def _generated(session: Session) -> list[str]:
 def of(primary: Server, nodes: list[str]) -> Iterator[str]:
     for database, session in primary.databases():
         if names := session.column(UNLOGGED):
-            yield f"the contents of these unlogged tables and sequences in the database {identifier(database)}: {some(names)}"
+            yield f"the contents of these unlogged tables and sequences in the database {quoted(database)}: {some(names)}"
         if searched := session.column(SEARCHED):
             yield ("matches for some words, until you compute these tsvector and tsquery columns in the database "
-                   f"{identifier(database)} again: {some(searched)}")
+                   f"{quoted(database)} again: {some(searched)}")
         if names := [name for name in _generated(session) if name not in searched]:
             yield ("matches for values that the new version may compute differently, until you compute these generated columns in the "
-                   f"database {identifier(database)} again: {some(names)}")
+                   f"database {quoted(database)} again: {some(names)}")
     with primary.session() as session:
         if names := session.column(ORIGINS):
             yield f"the replication origins {some(names)}"

@@ -10,7 +10,7 @@ import psycopg2
 from .. import contract
 from ..common import majors
 from ..common.errors import Failed
-from ..common.session import identifier, literal
+from ..common.text import quoted
 from .servers import Server
 
 Obstacles = Iterator[tuple[str, str]]
@@ -26,23 +26,23 @@ UNION SELECT btrim(string_to_table(split_part(entry, '=', 2), ','), ' "')
 def of_primary(primary: Server) -> Obstacles:
     with primary.session() as session:
         for name, database in session.rows("SELECT gid, database FROM pg_prepared_xacts"):
-            yield f"prepared {name}", (f"the prepared transaction {literal(name)} is open in the database {identifier(database)}; "
+            yield f"prepared {name}", (f"the prepared transaction {session.literal(name)} is open in the database {quoted(database)}; "
                                        "end it with COMMIT PREPARED or ROLLBACK PREPARED")
         for name, allows, limit in session.rows("SELECT datname, datallowconn, datconnlimit FROM pg_database"):
             if fault := _fault_of_database(name, allows, limit):
-                yield f"database {name}", f"the database {identifier(name)} {fault}"
+                yield f"database {name}", f"the database {quoted(name)} {fault}"
         if session.value("SELECT rolsuper FROM pg_roles WHERE rolname = %s", contract.SETTING_UP_ROLE):
             yield "set-up", "the first set-up of the database has not ended; wait until `fluxpgctl status` no longer shows it"
         if session.value("SELECT true FROM pg_subscription WHERE subname = %s", contract.IMPORT_SUBSCRIPTION):
             yield "import", "an import still replicates from its source; end it with `fluxpgctl import finish`"
-        slots = session.rows("SELECT slot_name, database, invalidation_reason FROM pg_replication_slots "
+        slots = session.rows("SELECT slot_name, quote_literal(slot_name), database, invalidation_reason FROM pg_replication_slots "
                              "WHERE slot_type = 'logical' AND NOT temporary AND NOT active")
-    for name, database, invalid in slots:
-        drop = f"drop it with pg_drop_replication_slot({literal(name)})"
+    for name, literal, database, invalid in slots:
+        drop = f"drop it with pg_drop_replication_slot({literal})"
         if invalid:
-            yield f"slot {name}", f"the logical slot {identifier(name)} is invalid; {drop}"
+            yield f"slot {name}", f"the logical slot {quoted(name)} is invalid; {drop}"
         elif _has_changes(primary, name, database):
-            yield f"slot {name}", f"the logical slot {identifier(name)} has unread changes and no consumer; start its consumer, or {drop}"
+            yield f"slot {name}", f"the logical slot {quoted(name)} has unread changes and no consumer; start its consumer, or {drop}"
 
 
 def _fault_of_database(name: str, allows_connections: bool, connection_limit: int) -> str:
@@ -90,7 +90,7 @@ def of_node(own: Server, data: Path) -> Obstacles:
     with own.session() as session:
         for name, location in session.rows("SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace WHERE oid >= 16384"):
             if (data / location).resolve().is_relative_to(data):
-                yield f"tablespace {name}", (f"the tablespace {identifier(name)} lies in the data directory, whose files change places; "
+                yield f"tablespace {name}", (f"the tablespace {quoted(name)} lies in the data directory, whose files change places; "
                                              "move its tables to pg_default, and drop it")
 
 
@@ -101,6 +101,6 @@ def of_image(own: Server, major: int) -> Obstacles:
         for name in sorted(set(session.column(LIBRARIES)) - {""}):
             file = name.replace("$libdir", str(folder))
             if not any(Path(place, file + ending).is_file() for place in search for ending in ("", ".so")):
-                yield f"library {database} {name}", (f"a setting or the database {identifier(database)} needs the library "
-                                                     f"{identifier(name)}, which this image lacks for PostgreSQL {major}; use an image "
+                yield f"library {database} {name}", (f"a setting or the database {quoted(database)} needs the library "
+                                                     f"{quoted(name)}, which this image lacks for PostgreSQL {major}; use an image "
                                                      "that has it, or drop what uses it, also from shared_preload_libraries")

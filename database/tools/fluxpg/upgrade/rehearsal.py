@@ -10,7 +10,7 @@ from pathlib import Path
 from ..common import majors, private_server
 from ..common.errors import Failed
 from ..common.private_server import PrivateServer
-from ..common.session import identifier
+from ..common.text import quoted
 from . import expressions, finishing, new_data, processes, programs, servers, statistics
 from .layout import major_of
 from .servers import Server
@@ -63,7 +63,7 @@ class _Rehearsal:
             for role, database, name in old.rows(OF_ROLES):
                 if "." in name or new.value("SELECT current_setting(%s, true)", name) is not None:
                     continue
-                owners = [f"{kind} {identifier(its)}" for kind, its in (("ROLE", role), ("DATABASE", database)) if its]
+                owners = [f"{kind} {quoted(its)}" for kind, its in (("ROLE", role), ("DATABASE", database)) if its]
                 raise Failed(f"PostgreSQL {self.major} has no setting {name}; run ALTER {' IN '.join(owners) or 'ROLE ALL'} RESET {name}")
 
     def _require_updates(self) -> None:
@@ -72,7 +72,7 @@ class _Rehearsal:
             for database, old in self.own.databases():
                 for name, version in old.rows("SELECT extname, extversion FROM pg_extension"):
                     if not new.value(CAN_UPDATE, version, version, name):
-                        raise Failed(f"the database {identifier(database)} has version {version} of the extension {identifier(name)}, and "
+                        raise Failed(f"the database {quoted(database)} has version {version} of the extension {quoted(name)}, and "
                                      f"this image has neither that nor an update for PostgreSQL {self.major}; add its package, or drop it")
 
     def check_real_catalogs(self) -> None:
@@ -116,7 +116,7 @@ class _Rehearsal:
         words = ["pg_dump", *self.own.arguments(), "--statistics-only", "--lock-wait-timeout=5s", f"--file={script}"]
         for database, _ in self.scratch.databases():
             log = programs.run(self.major, words, env=os.environ | {"PGDATABASE": database})
-            programs.require(f"the statistics of the database {identifier(database)} cannot be read", log)
+            programs.require(f"the statistics of the database {quoted(database)} cannot be read", log)
             self._load(self.major, script, database, may_be_newer=True)  # than the copy of the schema
 
 
@@ -124,7 +124,7 @@ def _failed_object(script: Path, log: str, first_database: str) -> str:
     """psql tells only the line. The comments above that name the object."""
     line = re.search(r":(\d+): ERROR:", log)
     above = "\n".join(script.read_bytes().decode(errors="replace").split("\n")[:int(line[1])]) if line else ""
-    databases = [identifier(first_database)] + re.findall(r'^-- Database (".*") dump$', above, re.M)
+    databases = [quoted(first_database)] + re.findall(r'^-- Database (".*") dump$', above, re.M)
     objects = re.findall(r"^-- .*?Name: (.*); Type: (.*); Schema: ", above, re.M)
     return f"{objects[-1][1]} {objects[-1][0]} in the database {databases[-1]}" if objects else "a dump of the schema"
 

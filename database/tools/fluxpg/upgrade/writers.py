@@ -9,7 +9,7 @@ from typing import NamedTuple
 import psycopg2
 
 from ..common import habits, pinning
-from ..common.session import Session, identifier
+from ..common.session import Session
 from .indexes import Index
 
 # A role keeps the settings of its login after SET ROLE. Rows reach a partition with the privileges on any of its parents.
@@ -49,8 +49,8 @@ class Writers:
         """Its settings and its search path."""
         if oid not in self._logins:
             path = self.session.pairs(habits.OF_ROLE, oid, ["search_path"])["search_path"]
-            if self.session.value("SELECT to_regnamespace(%s)", identifier(role)):
-                path = path.replace('"$user"', identifier(role))
+            if self.session.value("SELECT to_regnamespace(%s)", self.session.identifier(role)):
+                path = path.replace('"$user"', self.session.identifier(role))
             self._logins[oid] = habits.of_role(self.session, oid), path
         return self._logins[oid]
 

@@ -9,7 +9,6 @@ from ...common import child, habits, majors, owners, pinning, temporary
 from ...common.loading import FAMILY, Loader, Side, compute_again
 from ...common.private_server import PORT, PrivateServer
 from ...common.refusals import Refusal, Uncomputed
-from ...common.session import identifier
 from ...common.text import printable
 from .. import postgres, recovery
 from ..errors import Failed
@@ -56,7 +55,7 @@ class Reviving:
         self._run("psql", "-Xq", f"--file={self.folder / contents.ROLES}", environment=server.environment("postgres"))
         with server.session() as session:
             for role in set(self.database.roles) - set(session.column("SELECT rolname FROM pg_roles")):
-                session.rows(f"CREATE ROLE {identifier(role)}")
+                session.rows(f"CREATE ROLE {session.identifier(role)}")
 
     def _make_tablespace(self, server: Server) -> None:
         """pg_restore's --no-tablespaces does not affect CREATE DATABASE. With an empty list, it writes only the database itself."""
@@ -72,7 +71,7 @@ class Reviving:
         beside = "template1" if name == "postgres" else "postgres"
         with server.session(beside) as session:
             session.rows("UPDATE pg_database SET datistemplate = false WHERE datname = %s; DELETE FROM pg_subscription", name)
-            session.rows(f"DROP DATABASE IF EXISTS {identifier(name)} WITH (FORCE)")
+            session.rows(f"DROP DATABASE IF EXISTS {session.identifier(name)} WITH (FORCE)")
         side = Side(OPTIONS, server.environment(name))
         loader = Loader(self.programs, self.folder / self.database.file, side, side, self.beat, _failure)
         loader.database(Side(OPTIONS, server.environment(beside)))

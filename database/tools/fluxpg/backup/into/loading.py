@@ -14,7 +14,7 @@ from ...common import catalog, habits, majors, owners, partitions, pinning
 from ...common import temporary as folders
 from ...common.loading import FAMILY, Loader, Side, analyze, compute_again, own_encoding
 from ...common.refusals import Refusal, Uncomputed
-from ...common.session import Session, identifier
+from ...common.session import Session
 from ...common.text import amount, counted, printable, some
 from ...importing import views
 from .. import postgres
@@ -206,7 +206,7 @@ class Loading:
                 yield
                 _require_free(session, self.name)
                 _end_sessions(session, self.temporary)
-                session.rows(f"ALTER DATABASE {self.temporary} RENAME TO {identifier(self.name)}")
+                session.rows(f"ALTER DATABASE {self.temporary} RENAME TO {session.identifier(self.name)}")
             except BaseException:
                 blocked = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGTERM, signal.SIGHUP})  # a second Ctrl-C
                 with contextlib.suppress(psycopg2.Error):  # after a failover, the next run drops it

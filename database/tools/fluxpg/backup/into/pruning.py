@@ -2,7 +2,7 @@
 import re
 from collections import defaultdict
 
-from ...common.session import Session, identifier
+from ...common.session import Session
 from .matching import OID_TYPES
 
 Object = tuple[str, int]  # a catalog, and the number in it
@@ -74,7 +74,7 @@ def replace_roles(session: Session, existing: list[str]) -> list[str]:
     session.run_results("SELECT format('ALTER DATABASE %%I OWNER TO postgres', datname) FROM pg_database "
                         "WHERE datname = current_database() AND pg_get_userbyid(datdba) <> ALL (%s)", existing)
     for role, was_superuser in gone:
-        session.rows(f"REASSIGN OWNED BY {identifier(role)} TO {'postgres' if was_superuser else 'pg_database_owner'}; "
-                     f"DROP OWNED BY {identifier(role)}")
+        session.rows(f"REASSIGN OWNED BY {session.identifier(role)} TO {'postgres' if was_superuser else 'pg_database_owner'}; "
+                     f"DROP OWNED BY {session.identifier(role)}")
         session.rows("DELETE FROM pg_db_role_setting WHERE pg_get_userbyid(setrole) = %s", role)
     return [role for role, _ in gone]

@@ -5,8 +5,8 @@ from typing import NamedTuple
 
 from ...common import pinning
 from ...common.loading import SCHEMAS_OF_OPERATORS
-from ...common.session import Session, identifier
-from ...common.text import printable
+from ...common.session import Session
+from ...common.text import printable, quoted
 from ..errors import Failed
 
 # The functions that a table calls by way of its parts and types. The tables that its foreign keys name are not in the dump.
@@ -35,11 +35,11 @@ def _needs(session: Session, tables: list[tuple[str, str]]) -> list[Need]:
         return []
     needs = []
     for schema, name in tables:
-        called = session.column(CALLED, f"{identifier(schema)}.{identifier(name)}")
+        called = session.column(CALLED, session.identifier(schema, name))
         if pins := functions.pins(usual_path, called):
             path = [each for _, pinned in pins.values() for each in re.findall(r'"(?:[^"]|"")+"|[^,\s]+', pinned)]
             words = {word for oid in pins for word in functions.bare_names(oid)}
-            needs.append(Need(f"{schema}.{name}", [identifier(schema), *path], words))
+            needs.append(Need(f"{schema}.{name}", [quoted(schema), *path], words))
     return needs
 
 
@@ -47,7 +47,7 @@ def _require_same_meaning(session: Session, needs: list[Need], path: list[str]) 
     """With one schema for each tenant, a path for all tables would give one tenant the functions of another."""
     schemas_of: dict[str, set[str]] = defaultdict(set)
     for name, schema in session.rows(pinning.NAMES):
-        schemas_of[name].add(identifier(schema))
+        schemas_of[name].add(quoted(schema))
 
     def first(word: str, schemas: list[str]) -> str | None:
         return next((schema for schema in schemas if schema in schemas_of[word]), None)
