@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
+from .common import files
 from .contract import CORES, PRIORITY_OF_CLIENTS
 
 # More than the quota, because other containers may be using some. But not all, because each busy core takes a part of the quota.
@@ -44,10 +45,8 @@ def usable_cores() -> list[int]:
 
 def note(shares: Shares) -> None:
     """The module reads this whenever a process begins to work for clients."""
-    unfinished = Path(f"{CORES}.new")
-    unfinished.write_text(" ".join(map(str, shares.of_clients)) + "\n")
-    unfinished.chmod(0o644)
-    unfinished.replace(CORES)
+    os.umask(0o022)  # PostgreSQL runs as another user
+    files.write(Path(CORES), " ".join(map(str, shares.of_clients)) + "\n", is_durable=False)
 
 
 def threads_of_container() -> list[Path]:

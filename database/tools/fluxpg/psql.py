@@ -37,7 +37,7 @@ def _password_file(host: str, port: str, password: str) -> str:
 
 def _way_to_primary() -> dict[str, str]:
     config = cluster.require_patroni("psql")
-    own_port = config["postgresql"]["listen"].rpartition(":")[2]
+    own_port = cluster.postgres_port(config)
     if _is_primary(own_port):
         return {"PGHOST": POSTGRES_RUN, "PGPORT": own_port}
     # The port waits for a primary, so a failover is only a pause.

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from ..common import child, majors, owners, partitions
 from ..common.loading import EMPTIES_PATH, own_encoding
 from ..common.refusals import Defect, Uncomputed
-from ..common.text import counted, printable, quoted, some, span, utc
+from ..common.text import counted, one_line, printable, quoted, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, patience, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
@@ -154,7 +154,7 @@ def print_output(command: list[str], environment: dict[str, str], progress: Prog
             progress.beat()
         if code := dump.wait(progress.beat):
             why = "its reader has ended" if code == -signal.SIGPIPE else f"{Path(command[0]).name} {child.ending(code)}"
-            raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or why))
+            raise Failed("the dump is incomplete: " + (one_line(dump.log()) or why))
 
 
 @contextlib.contextmanager

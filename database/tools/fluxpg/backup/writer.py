@@ -4,6 +4,7 @@ import json
 import time
 from pathlib import Path
 
+from ..common import files
 from . import eras, old_records, origin, pgbackrest, store
 from .claim import STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
 from .eras import Era
@@ -77,8 +78,7 @@ def is_owner(claim: Claim | None) -> bool:
 
 def note(role: Role) -> None:
     with contextlib.suppress(OSError):  # on a full disk, each writer reads the claim itself
-        ROLE.with_suffix(".new").write_text(role)
-        ROLE.with_suffix(".new").rename(ROLE)
+        files.write(ROLE, role, is_durable=False)
 
 
 def role() -> Role:

@@ -33,6 +33,11 @@ def require_patroni(command: str) -> dict[str, Any]:
     return config
 
 
+def postgres_port(config: dict[str, Any]) -> str:
+    """`config` is Patroni's."""
+    return str(config["postgresql"]["listen"].rpartition(":")[2])
+
+
 def login(role: str) -> dict[str, Any]:
     """The arguments of libpq with which Patroni logs in. `role` is "superuser", "replication" or "rewind"."""
     arguments = dict(patroni()["postgresql"]["authentication"][role])

@@ -14,12 +14,19 @@ def sync(*paths: Path) -> None:
             os.close(descriptor)
 
 
-def write(file: Path, text: str) -> None:
+def write(file: Path, text: str, is_durable: bool = True) -> None:
+    """A reader sees the old text or the new one. What is written again after each start need not wait for the disk."""
     new = file.with_name(file.name + "~")
-    new.write_text(text)
-    sync(new)
-    new.rename(file)
-    sync(file.parent)
+    try:
+        new.write_text(text, encoding="utf-8", errors="replace")
+        if is_durable:
+            sync(new)
+        new.rename(file)
+    except OSError:
+        new.unlink(missing_ok=True)
+        raise
+    if is_durable:
+        sync(file.parent)
 
 
 def remove(path: Path) -> None:

@@ -5,6 +5,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from . import files
+
 
 class Condition(NamedTuple):
     code: str  # one of supervisor/core/interface/problem.hpp
@@ -39,12 +41,10 @@ def read(file: str | Path) -> Report:
 
 def write(file: str, report: Report) -> None:
     """If the disk is full, there is no report. An old one would be wrong."""
-    new = Path(file + "~")
+    path = Path(file)
     try:
-        new.parent.mkdir(exist_ok=True)
-        new.write_bytes(json.dumps(report.fields(), ensure_ascii=False).encode(errors="replace"))
-        new.rename(file)
+        path.parent.mkdir(exist_ok=True)
+        files.write(path, json.dumps(report.fields(), ensure_ascii=False), is_durable=False)
     except OSError:
         with contextlib.suppress(OSError):
-            new.unlink(missing_ok=True)
-            Path(file).unlink(missing_ok=True)
+            path.unlink(missing_ok=True)

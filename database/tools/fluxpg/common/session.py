@@ -88,6 +88,17 @@ class Session:
             raise
         self.rows(end)
 
+    @contextlib.contextmanager
+    def rolled_back(self, mode: str = "") -> Iterator[None]:
+        """A transaction in this mode, or a savepoint within another one. Its end gives its locks and settings back."""
+        begin, undo = ("SAVEPOINT trial", "ROLLBACK TO trial; RELEASE trial") if self.in_transaction() else (f"BEGIN {mode}", "ROLLBACK")
+        self.rows(begin)
+        try:
+            yield
+        finally:
+            if not self.connection.closed:
+                self.rows(undo)
+
     def attempt(self, statement: str, *values: Any) -> psycopg2.Error | None:
         """Returns the error with which the server refuses it."""
         try:

@@ -1,6 +1,8 @@
 """Times, sizes and names for people."""
 import time
 
+LONGEST_QUOTATION = 600
+
 
 def span(seconds: float) -> str:
     for size, unit in ((86400, "d"), (3600, "h"), (60, "min")):
@@ -16,6 +18,11 @@ def utc(seconds: float) -> str:
 def printable(name: str) -> str:
     """A name of the user's must not control the terminal."""
     return "".join(letter if letter.isprintable() else "?" for letter in name)
+
+
+def one_line(log: str) -> str:
+    """The beginning of what a program has said, for a sentence of ours."""
+    return printable(" ".join(log[:LONGEST_QUOTATION].split()))
 
 
 def quoted(*names: str) -> str:

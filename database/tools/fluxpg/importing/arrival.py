@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 from ..common import catalog, fields
 from ..common.session import Session
+from ..common.text import some
 from . import old_records, record, sequences
-from .errors import some
 from .record import Record
 from .tables import Pair
 

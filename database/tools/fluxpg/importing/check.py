@@ -8,9 +8,10 @@ import psycopg2
 from ..common import catalog, majors
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from . import importing, incomplete, publisher, samples, source
 from .arguments import ON, Address, initdb_options, source_address
-from .errors import first_error, megabytes, some
+from .errors import first_error, megabytes
 from .node import open_source
 from .roles import is_md5_of, is_reserved
 

@@ -27,9 +27,10 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
+from ..common.text import some
 from . import check, comparison, finish, following, incomplete, leftovers, opening, publisher, record, setback
 from .arguments import source_address
-from .errors import first_error, some
+from .errors import first_error
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Progress, Record
 

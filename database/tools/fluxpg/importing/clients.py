@@ -3,7 +3,7 @@ import time
 
 from ..common.errors import Failed
 from ..common.session import Session
-from .errors import some
+from ..common.text import some
 
 LEAVING = 2  # seconds in which the sessions of a stopped application end
 READ_ONLY = "default_transaction_read_only"

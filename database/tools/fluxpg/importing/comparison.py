@@ -8,9 +8,10 @@ import psycopg2
 from ..common import catalog, checks
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from . import large_objects, rows, sequences, tables
 from .arguments import Address
-from .errors import ANEW, first_error, some
+from .errors import ANEW, first_error
 from .incomplete import OUTDATED, Missing
 from .node import open_source
 from .tables import Pair, Table

@@ -23,10 +23,6 @@ def restore_error(output: str) -> str:
                else ""))
 
 
-def some(names: list[str]) -> str:
-    return ", ".join(names[:5]) + (f" and {len(names) - 5} more" if names[5:] else "")
-
-
 def megabytes(size: int) -> str:
     return f"{size // 1_000_000:,} MB"
 

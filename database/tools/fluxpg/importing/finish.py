@@ -8,8 +8,8 @@ from collections.abc import Collection
 from ..common import catalog
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from . import clients, following, incomplete, read_only, record, rounds, sequences, views
-from .errors import some
 from .incomplete import Missing
 from .node import Node, open_source
 from .record import Progress, Record

@@ -13,9 +13,10 @@ from ..common import catalog
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
+from ..common.text import some
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
 from . import arrival, incomplete, leftovers, lookups, publisher, read_only, record
-from .errors import ANEW, first_error, may_pass, megabytes, some
+from .errors import ANEW, first_error, may_pass, megabytes
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
 

@@ -12,10 +12,11 @@ from ..common import catalog, pinning
 from ..common.errors import Failed
 from ..common.loading import analyze
 from ..common.session import Session
+from ..common.text import some
 from . import arrival, comparison, incomplete, leftovers, lookups, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
-from .errors import first_error, megabytes, some
+from .errors import first_error, megabytes
 from .incomplete import Missing
 from .node import open_source
 from .roles import Roles

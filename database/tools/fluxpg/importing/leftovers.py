@@ -11,9 +11,9 @@ import psycopg2
 from ..common import cluster
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from . import publisher, read_only
 from .arguments import Address
-from .errors import some
 from .node import open_source
 
 

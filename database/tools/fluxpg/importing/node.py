@@ -48,7 +48,7 @@ class Node:
         self.data = Path(self.patroni["postgresql"]["data_dir"])
         self.programs = majors.programs_for(self.data, Path(self.patroni["postgresql"]["bin_dir"]))
         self.user: str = self.variables.get("user") or "postgres"
-        self.port: str = self.patroni["postgresql"]["listen"].rpartition(":")[2]
+        self.port: str = cluster.postgres_port(self.patroni)
 
     def session(self, database: str) -> Session:
         """Only the superuser at the socket may write while the source is followed."""

@@ -10,8 +10,9 @@ import psycopg2.extras
 from ..common import catalog
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from .arguments import Address
-from .errors import first_error, some
+from .errors import first_error
 
 PREFIX = "fluxpg_import_"
 IN_USE, NO_OPERATOR = "55006", "42883"

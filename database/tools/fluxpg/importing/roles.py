@@ -11,7 +11,7 @@ from psycopg2.extensions import encrypt_password
 
 from ..common import catalog, owners
 from ..common.session import Session
-from .errors import some
+from ..common.text import some
 from .incomplete import Missing
 
 BOOTSTRAP = "fluxpg_import_superuser"  # our `postgres`, while a role of the source needs that name

@@ -12,8 +12,9 @@ import psycopg2
 from ..common import catalog, checks
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from . import arrival, following, large_objects, publisher, rows, tables, views
-from .errors import first_error, some
+from .errors import first_error
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Record
 from .schema_watch import SchemaWatch

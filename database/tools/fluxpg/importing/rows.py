@@ -9,8 +9,8 @@ from typing import NamedTuple
 import psycopg2
 
 from ..common.session import Session
+from ..common.text import some
 from . import lookups
-from .errors import some
 from .incomplete import Missing
 from .tables import Pair, Question, Table
 

@@ -3,8 +3,9 @@ import psycopg2
 
 from ..common import catalog, checks
 from ..common.errors import Failed
+from ..common.text import some
 from . import rows, tables
-from .errors import first_error, some
+from .errors import first_error
 from .tables import Pair, Table
 
 MOST_TABLES, ROWS = 200, 20

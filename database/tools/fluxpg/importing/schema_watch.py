@@ -8,10 +8,10 @@ from pathlib import Path
 from ..common import catalog, pinning
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from . import following, incomplete, lookups, old_records, publisher, record, schema, source
 from .arguments import Address
 from .carried_settings import Settings
-from .errors import some
 from .node import Node
 from .record import Record
 from .redefinition import Redefinition

@@ -10,8 +10,8 @@ import psycopg2
 from ..common import catalog, majors
 from ..common.errors import Failed
 from ..common.session import Session
+from ..common.text import some
 from .arguments import ALLOW_EMPTY, Address
-from .errors import some
 from .node import open_source
 
 DATABASE = """

@@ -59,13 +59,9 @@ class Pair:
     @contextlib.contextmanager
     def reading(self, session: Session) -> Iterator[None]:
         """Gives the locks back afterwards. Its statements must name their functions in full."""
-        begin, end = ("SAVEPOINT reading", "ROLLBACK TO reading; RELEASE reading") if session.in_transaction() else ("BEGIN", "ROLLBACK")
-        session.rows(f"{begin}; SET LOCAL search_path = {self.path}")
-        try:
+        with session.rolled_back():
+            session.rows(f"SET LOCAL search_path = {self.path}")
             yield
-        finally:
-            if not session.connection.closed:
-                session.rows(end)
 
     def answers(self, session: Session, questions: Sequence[Question]) -> dict[str, str]:
         batches: list[list[Question]] = []

@@ -25,7 +25,7 @@ def _logins(config: dict[str, Any]) -> dict[str, dict[str, Any]]:
         with contextlib.suppress(ValueError, KeyError, TypeError):  # a member that starts has no address yet
             address = urllib.parse.urlsplit(json.loads(value)["conn_url"])
             logins[name] = {**cluster.login("superuser"), "host": address.hostname, "port": address.port}
-    logins[config["name"]] = {"user": "postgres", "host": POSTGRES_RUN, "port": config["postgresql"]["listen"].rpartition(":")[2]}
+    logins[config["name"]] = {"user": "postgres", "host": POSTGRES_RUN, "port": cluster.postgres_port(config)}
     return logins
 
 

@@ -14,6 +14,7 @@ from .. import contract
 from ..common import majors
 from ..common.errors import Failed
 from ..common.report import Condition, Report
+from ..common.text import printable
 from . import column_versions, estimate, indexes, losses, obstacles, processes, rehearsal, room, sentences, servers
 from .layout import major_of
 
@@ -31,7 +32,7 @@ class Verdict:
 
     def refuse(self, found: Iterable[tuple[str, str]]) -> None:
         for subject, sentence in found:
-            self.refusals.append(Condition("upgrade-refused", sentences.printable(subject), sentences.printable(sentence)))
+            self.refusals.append(Condition("upgrade-refused", printable(subject), printable(sentence)))
 
     def pause_seconds(self) -> int:
         return sum(math.ceil(seconds) for seconds in self.pause.values())
@@ -53,7 +54,7 @@ class Verdict:
             return "\n".join(f"Refused: {each.text}." for each in self.refusals)
         lines = [f"{self.report().summary}:"]
         lines += [f"{math.ceil(seconds):6,} s {why}" for why, seconds in self.pause.items()]
-        lines += [f"{sentences.printable(each.numbers())}." for each in self.rooms]
+        lines += [f"{printable(each.numbers())}." for each in self.rooms]
         lines += [f"The upgrade loses {each}." for each in self.losses]
         return "\n".join([*lines, f"To upgrade, set POSTGRES_VERSION={self.new} on all nodes."])
 
@@ -87,7 +88,7 @@ def _examine(verdict: Verdict, data: Path, tell: Callable[[str], None]) -> None:
     failures = [each["text"] for each in status["conditions"] if each["code"] == "backups-fail" and each["severity"] != "warning"]
     verdict.refuse(("backups", f"the backups fail ({text}); mend them first") for text in failures[:1])
     members = [member for member in status["members"] if member["listed"] or member.get("vitals")]
-    verdict.losses = list(map(sentences.printable, losses.of(servers.primary(), [member["name"] for member in status["members"]])))
+    verdict.losses = list(map(printable, losses.of(servers.primary(), [member["name"] for member in status["members"]])))
     rebuilt = max((index.size for _, session in own.databases() for index in indexes.stale(session)), default=0)
     size, verdict.rooms = room.measure(data, members, rebuilt)
     verdict.refuse((f"room {each.place}", each.refusal()) for each in verdict.rooms if not each.suffices())

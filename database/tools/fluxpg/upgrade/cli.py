@@ -11,6 +11,7 @@ from typing import NoReturn
 from .. import contract
 from ..common import majors, report
 from ..common.errors import Failed
+from ..common.text import printable
 from ..data_directory import IN_USE
 from . import lock, processes, programs, progress, sentences
 from .layout import Layout
@@ -34,7 +35,7 @@ ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "TZ": "UTC", "PGUSER"
 
 class _Parser(argparse.ArgumentParser):
     def error(self, message: str) -> NoReturn:
-        self.exit(os.EX_USAGE, f"{self.format_usage()}{sentences.printable(message)}\n")
+        self.exit(os.EX_USAGE, f"{self.format_usage()}{printable(message)}\n")
 
 
 def _parser_of_users() -> _Parser:

@@ -3,9 +3,6 @@
 A rebuild runs as the table's owner. The database's code could undo a SET ROLE, but it cannot leave a SECURITY DEFINER function. Only the
 primary can create such a function, so the keys are computed there, in a transaction that is rolled back.
 """
-import contextlib
-from collections.abc import Iterator
-
 import psycopg2
 from psycopg2.errorcodes import INSUFFICIENT_PRIVILEGE
 
@@ -37,20 +34,10 @@ FORMS = ("record_send(ROW(ctid, {keys}))", "ROW(ctid, {keys})::text")
 Result = str | psycopg2.Error
 
 
-@contextlib.contextmanager
-def _undone(session: Session, begin: str, undo: str) -> Iterator[None]:
-    session.rows(begin)
-    try:
-        yield
-    finally:
-        if not session.connection.closed:
-            session.rows(undo)
-
-
 def _result(session: Session, writer: Writer, usual_paths: list[str]) -> Result:
     # The live functions cannot be pinned, so one path stands for all. The planner may also call the functions of other indexes.
     paths = dict.fromkeys(["pg_catalog", *(path for _, path in writer.pins.values()), *usual_paths, "pg_temp"])
-    with _undone(session, "SAVEPOINT writer", "ROLLBACK TO writer"):
+    with session.rolled_back():
         session.rows("DISCARD PLANS")  # PL/pgSQL keeps the constants that it has read with the previous settings
         session.configure(writer.settings | WITHOUT_INDEXES | {"search_path": ", ".join(paths)})
         try:
@@ -63,7 +50,7 @@ def _result(session: Session, writer: Writer, usual_paths: list[str]) -> Result:
 
 def _results(session: Session, query: str, owner: str, candidates: list[Writer], usual_paths: list[str]) -> list[Result]:
     """One for each candidate, all from the same rows."""
-    with _undone(session, "BEGIN ISOLATION LEVEL REPEATABLE READ", "ROLLBACK"):
+    with session.rolled_back("ISOLATION LEVEL REPEATABLE READ"):
         session.rows(AS_OWNER.format(query=query, owner=session.identifier(owner)))
         session.rows("SET TRANSACTION READ ONLY")
         return [_result(session, writer, usual_paths) for writer in candidates]

@@ -11,7 +11,7 @@ from pathlib import Path
 from .. import contract
 from ..common import files, majors, private_server
 from ..common.errors import Failed
-from ..common.text import quoted
+from ..common.text import quoted, utc
 from ..common.wal import parse_lsn
 from . import processes, programs, servers
 from .layout import Layout, major_of, system_id, tablespace_links
@@ -42,7 +42,7 @@ def _moment(layout: Layout) -> str:
     if not file.exists():
         control = programs.control_data(layout.before)
         if at := _complete_at(layout, control):
-            text = f"at the stop for the upgrade, {time.strftime('%F %T', time.gmtime(at))} UTC. It lacks all later changes"
+            text = f"at the stop for the upgrade, {utc(at)}. It lacks all later changes"
         else:
             last = time.strftime("%F %T", time.strptime(control["Time of latest checkpoint"]))
             text = f"on this node at {last} UTC or somewhat later. It may lack changes from before the upgrade, so prefer another node"

@@ -3,11 +3,7 @@ import errno
 import os
 
 from ..common.errors import Failed
-
-
-def printable(text: str) -> str:
-    """A name of the user's must not control the terminal."""
-    return "".join(letter if letter.isprintable() else "?" for letter in text)
+from ..common.text import printable
 
 
 def of_error(error: Exception) -> str:

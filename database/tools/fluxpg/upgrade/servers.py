@@ -44,7 +44,7 @@ def own() -> Server:
     config = cluster.patroni()
     if not config:
         raise Failed("this node has not started PostgreSQL yet; wait until `fluxpgctl status` calls it healthy")
-    return Server(contract.POSTGRES_RUN, config["postgresql"]["listen"].rpartition(":")[2])
+    return Server(contract.POSTGRES_RUN, cluster.postgres_port(config))
 
 
 def primary() -> Server:

@@ -15,7 +15,7 @@ import psycopg2
 from ... import contract
 from ...common import child, cluster, loading, majors, partitions
 from ...common.session import Session
-from ...common.text import amount, counted, printable, span, utc
+from ...common.text import amount, counted, one_line, span, utc
 from .. import postgres
 from ..errors import Failed
 from ..settings import Settings
@@ -63,7 +63,7 @@ class _Making:
                 is_first = False
                 member.write(data)
             if code := dump.process.wait():
-                raise Failed(printable(" ".join(dump.log()[:400].split())) or f"{words[0]} {child.ending(code)}")
+                raise Failed(one_line(dump.log()) or f"{words[0]} {child.ending(code)}")
 
     def _changed_tables(self, database: contents.Database, before: dict[str, str]) -> list[str]:
         """pg_dump locks tables after its snapshot, and before its first byte. One that was rewritten or renamed in between seems empty."""

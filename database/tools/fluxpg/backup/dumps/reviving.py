@@ -9,7 +9,7 @@ from ...common import child, habits, majors, owners, pinning, temporary
 from ...common.loading import FAMILY, Loader, Side, compute_again
 from ...common.private_server import PORT, PrivateServer
 from ...common.refusals import Refusal, Uncomputed
-from ...common.text import printable
+from ...common.text import one_line
 from .. import postgres, recovery
 from ..errors import Failed
 from ..into import pruning
@@ -30,7 +30,7 @@ class Unloadable(Failed):
 
 
 def _failure(log: str) -> Failed:
-    return Unloadable(f"the dump cannot be loaded: {printable(' '.join(log[:600].split()))}")
+    return Unloadable(f"the dump cannot be loaded: {one_line(log)}")
 
 
 class Reviving:

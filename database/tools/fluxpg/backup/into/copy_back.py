@@ -14,7 +14,7 @@ from psycopg2.errorcodes import FOREIGN_KEY_VIOLATION
 
 from ...common import habits, owners, partitions
 from ...common.session import Session
-from ...common.text import counted, printable, some
+from ...common.text import counted, one_line, printable, some
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
@@ -255,7 +255,7 @@ def _transaction(live: Server, database: str) -> Iterator[Session]:
 
 
 def _reason(error: Exception) -> str:
-    return printable(" ".join(str(error)[:600].split())).rstrip(".")
+    return one_line(str(error)).rstrip(".")
 
 
 def copy_back(own: Settings, new: str, old: str, typed: list[str], with_large_objects: bool, with_triggers: bool) -> None:

@@ -15,7 +15,7 @@ from ...common import temporary as folders
 from ...common.loading import FAMILY, Loader, Side, analyze, compute_again, own_encoding
 from ...common.refusals import Refusal, Uncomputed
 from ...common.session import Session
-from ...common.text import amount, counted, printable, some
+from ...common.text import amount, counted, one_line, printable, some
 from ...importing import views
 from .. import postgres
 from ..errors import Failed
@@ -196,7 +196,7 @@ class Loading:
                 raise self._failure(str(error)) from None
 
     def _failure(self, log: str) -> Failed:
-        return Failed(f"{self.name} was not made: " + printable(" ".join(log[:600].split())))
+        return Failed(f"{self.name} was not made: {one_line(log)}")
 
     @contextlib.contextmanager
     def _named_at_the_end(self) -> Iterator[None]:
