@@ -121,7 +121,7 @@ BACKUP_KEY_REPORT = f"{REPORTS}/backup-key.json"
 CREATION_REPORT = f"{REPORTS}/creation.json"
 UPGRADE_REPORT = f"{REPORTS}/upgrade.json"
 DATA_DIRECTORY_REPORT = f"{REPORTS}/data-directory.json"
-DUMPS_PERMIT = f"{REPORTS}/dumps-permit.json"  # from fluxpgd: see backup/dumps/shelf.py
+DUMPS_PERMIT = f"{REPORTS}/dumps-permit.json"  # from fluxpgd: see backup/dumps/on_disk.py
 REFUSED_SETTINGS = "refused-settings"
 
 # A key of Patroni's dynamic configuration: see database/patroni/fluxpg_patroni/auto_conf.py.

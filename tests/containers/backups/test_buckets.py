@@ -10,8 +10,8 @@ from waiting import run, wait_until
 
 PACKAGE = "/usr/lib/python3/dist-packages/fluxpg/backup"
 NOISE = "SELECT n, sha512(n::text::bytea) AS noise FROM generate_series(1, {}) n"
-ASK = """from fluxpg.backup import settings, store
-print(store.is_provably_empty(settings.CONF), store.has_only_deleted_files(settings.CONF))"""
+ASK = """from fluxpg.backup import repository, settings
+print(repository.is_provably_empty(settings.CONF), repository.has_only_deleted_files(settings.CONF))"""
 
 
 def started(make_cluster):
@@ -86,7 +86,7 @@ def test_restore_test_blames_a_backup_only_for_damage(make_cluster):
     _, bucket, node = started(make_cluster)
     node.exec("supervisorctl", "stop", "backup")  # it would answer damage with a new backup
     node.exec("sed", "-i", r"s/^io-timeout=.*/io-timeout=1\njob-retry=0/", "/etc/pgbackrest/pgbackrest.conf")
-    node.exec("sed", "-i", "s/^OUTAGE = .*/OUTAGE = 0/", f"{PACKAGE}/patience.py")
+    node.exec("sed", "-i", "s/^OUTAGE = .*/OUTAGE = 0/", f"{PACKAGE}/retries.py")
     damaged_since = "from fluxpg.backup import restore_test, settings; print(restore_test.read(settings.load()).damaged_since)"
 
     def verdict():

@@ -67,9 +67,9 @@ class Role(enum.StrEnum):
     DISPLACED = "displaced"  # it was the writer, and another one lives
 
 
-def owns(cluster: str, restored: bool, claim: Claim | None, store_is_empty: bool) -> bool:
-    """True if no other cluster has to be waited for. A store without a claim belongs to the cluster that has made its database."""
-    if store_is_empty:
+def owns(cluster: str, restored: bool, claim: Claim | None, is_empty: bool) -> bool:
+    """True if no other cluster has to be waited for. A repository without a claim belongs to the cluster that has made its database."""
+    if is_empty:
         return True
     if not claim:
         return not restored
@@ -79,7 +79,7 @@ def owns(cluster: str, restored: bool, claim: Claim | None, store_is_empty: bool
 def inherited(claim: Claim, former: str, cluster: str, stanza: str) -> Claim:
     """The claim with this cluster's new name in place of the one that it had before its upgrade.
 
-    That works only once. If the former database has taken the store back since, they are two clusters.
+    That works only once. If the former database has taken the repository back since, they are two clusters.
     """
     if not former or any(era.stanza == stanza for era in claim.eras):
         return claim

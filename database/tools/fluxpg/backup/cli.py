@@ -41,9 +41,9 @@ from pathlib import Path
 
 from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
-from . import commands, extract, reach, restore_test, restore, service, settings, wal_queue
+from . import commands, extract, restorable, restore, restore_test, service, settings, wal_queue
 from .dumps import commands as dump_commands
-from .dumps import copies, making, shelf
+from .dumps import copies, making, on_disk
 from .errors import Failed
 from .into import copy_back, loading
 
@@ -52,7 +52,7 @@ VERBS: dict[str, Verb] = {
     "run": service.run, "restore": restore.restore, "check": commands.check, "prove": restore_test.run,
     "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
     "give-up-wal": lambda _: wal_queue.make_room(settings.WAL), "activate": commands.activate, "take-over": commands.take_over,
-    "look": reach.look, "look --first": functools.partial(reach.look, is_first=True), "look --end": reach.read_end,
+    "look": restorable.look, "look --first": functools.partial(restorable.look, is_first=True), "look --end": restorable.read_end,
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 ON_A_NODE = Path(SUPERVISOR_SOCKET)
 
@@ -93,7 +93,7 @@ def _copy_back(arguments: list[str]) -> Verb:
 
 
 def _reader(arguments: list[str], conf: str) -> Verb | None:
-    """These only read the store, so they also run in a container that is no node."""
+    """These only read the repository, so they also run in a container that is no node."""
     if arguments[:1] == ["extract"]:
         return functools.partial(extract.extract, conf=conf, request=_request(arguments[1:]))
     if arguments == ["reach"]:
@@ -112,7 +112,7 @@ def _of_dumps(arguments: list[str]) -> Verb:
         case ["verify-dump", time] if time.isdecimal():
             return functools.partial(dump_commands.verify, times=[int(time)])
         case ["check"]:
-            return functools.partial(dump_commands.verify, times=sorted(shelf.sizes()))
+            return functools.partial(dump_commands.verify, times=sorted(on_disk.sizes()))
         case ["check", "--restore"]:
             return dump_commands.check_restore
         case ["list"]:
@@ -125,15 +125,15 @@ def _of_dumps(arguments: list[str]) -> Verb:
 
 
 def _settings_for_dumps() -> settings.Settings:
-    permit = shelf.permit()
-    if not ON_A_NODE.exists() and not shelf.sizes():
+    policy = on_disk.policy()
+    if not ON_A_NODE.exists() and not on_disk.sizes():
         sys.exit("This container is no node, so it cannot ask the cluster: run this command in a node's container. "
                  "Outside a node, it can only read a repository that BACKUP_URL names.")
-    if not permit.is_on and not shelf.sizes():
+    if not policy.is_on and not on_disk.sizes():
         sys.exit("This node has no nightly dumps: set DUMPS=on." if settings.OWN.exists() else
                  "This node has no backups: neither BACKUP_URL nor BACKUP_TYPE is set, and it keeps no nightly dumps (DUMPS=on).")
     settings.forget_variables_of_clients()
-    return settings.Settings(**permit.settings) if permit.settings else settings.Settings("", "")
+    return settings.Settings(**policy.settings) if policy.settings else settings.Settings("", "")
 
 
 def main(given: list[str]) -> None:

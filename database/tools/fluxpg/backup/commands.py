@@ -7,8 +7,8 @@ from ..common import majors
 from ..common.text import amount, span, utc
 from ..common.wal import SEGMENT_SIZE, parse_lsn
 from ..contract import PRIORITY_OF_CLIENTS
-from . import (claim, drops, eras, listing, notes, origin, outside, ownership, peers, pgbackrest, postgres, restore_test, store, upkeep,
-               writer)
+from . import (activation, claim, drops, eras, listing, notes, origin, ownership, pgbackrest, postgres, reporting, repository, restore_test,
+               upkeep, writer)
 from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
@@ -24,7 +24,7 @@ def _remark(text: str) -> None:
 
 def _require_primary(own: Settings) -> None:
     if not postgres.current_segment(own):
-        told = peers.last_told(own)
+        told = reporting.last_told(own)
         raise Failed("The primary makes the backups. Run this there" + (f": {told.node}" if told else ""))
 
 
@@ -70,10 +70,11 @@ def now(own: Settings, kind: str) -> None:
 
 def show_list(_: Settings, conf: str, of_drops: bool) -> None:
     known = writer.read_eras(conf)
-    stanzas = {name: store.read(pgbackrest.Stanza(conf, name)) for name in eras.periods(known)}
+    stanzas = {name: repository.read(pgbackrest.Stanza(conf, name)) for name in eras.periods(known)}
     ends = [backup.stopped for inventory in stanzas.values() for backup in inventory.backups]
     since = min(ends, default=time.time())
-    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.of_store(known, stanzas, majors.carried())), flush=True)
+    lines = drops.lines(drops.read(conf, since)) if of_drops else listing.of_repository(known, stanzas, majors.carried())
+    print("\n".join(lines), flush=True)
     if ends and not of_drops:
         _remark(f"This follows from the names of the repository's files, up to its last WAL file. {NOT_READ}")
 
@@ -82,7 +83,7 @@ def activate(own: Settings) -> None:
     _require_primary(own)
     if "off" not in notes.read(postgres.live(own)):
         print("No restore keeps subscriptions, scheduled jobs or alerts off here, so nothing was changed.")
-    elif left := outside.turn_on(postgres.live(own)):
+    elif left := activation.turn_on(postgres.live(own)):
         print(f"Subscriptions, scheduled jobs and alerts are on again, except {left} that the restore had turned off. Those were "
               "dropped, have no replication slot, or are in a database that takes no connections.")
     else:
@@ -114,7 +115,7 @@ def take_over(own: Settings) -> None:
 
 
 def show_timeline(_: Settings) -> None:
-    print(store.highest_timeline(pgbackrest.own_stanza()))
+    print(repository.highest_timeline(pgbackrest.own_stanza()))
 
 
 def check(own: Settings) -> None:
@@ -133,7 +134,7 @@ def reach_repository(own: Settings, conf: str) -> None:
     if own.restore_problem:
         raise Failed(own.restore_problem)
     for each in {conf, SOURCE if own.restore else conf}:
-        store.databases(each)
+        repository.databases(each)
 
 
 def check_restore(own: Settings) -> None:

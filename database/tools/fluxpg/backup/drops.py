@@ -1,4 +1,4 @@
-"""When tables and databases were dropped or truncated. PostgreSQL's module notes it (extension/drops.c), and this keeps it in the store."""
+"""Keeps in the repository when tables and databases were dropped or truncated. PostgreSQL's module notes it (extension/drops.c)."""
 import collections
 import contextlib
 import fcntl
@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ..common.text import printable
 from ..contract import NOTED_DROPS
-from . import store
+from . import repository
 from .errors import Undecodable
 from .moments import exact
 from .settings import CONF
@@ -54,7 +54,7 @@ def _local(file: Path) -> list[Drop]:
 
 def _stored(day: str, conf: str = CONF) -> list[Drop]:
     with contextlib.suppress(Undecodable, TypeError):
-        return [Drop(*row) for row in store.read_own_file(f"drops/{day}", conf) or ()]
+        return [Drop(*row) for row in repository.read_own_file(f"drops/{day}", conf) or ()]
     return []
 
 
@@ -63,7 +63,7 @@ def wait_to_be_sent() -> bool:
 
 
 def send() -> None:
-    """Only the store's writer may call it."""
+    """Only the repository's writer may call it."""
     with open(__file__) as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not SENDING.exists() and NOTED.exists():
@@ -71,20 +71,20 @@ def send() -> None:
             time.sleep(0.05)  # a session may have it open
         drops = _local(SENDING)
         for day in {_day(drop.at) for drop in drops}:
-            store.write_own_file(f"drops/{day}", thinned([*_stored(day), *(drop for drop in drops if _day(drop.at) == day)]))
+            repository.write_own_file(f"drops/{day}", thinned([*_stored(day), *(drop for drop in drops if _day(drop.at) == day)]))
         SENDING.unlink(missing_ok=True)
 
 
 def expire(horizon: float) -> None:
-    for day in store.own_files("drops"):
+    for day in repository.own_files("drops"):
         if day < _day(horizon):
-            store.remove_own_file(f"drops/{day}")
+            repository.remove_own_file(f"drops/{day}")
 
 
 def read(conf: str, since: float) -> list[Drop]:
     drops = [*_local(NOTED), *_local(SENDING)]
     with ThreadPoolExecutor(4) as pool:
-        days = [day for day in store.own_files("drops", conf) if day >= _day(since)]
+        days = [day for day in repository.own_files("drops", conf) if day >= _day(since)]
         drops += [drop for stored in pool.map(lambda day: _stored(day, conf), days) for drop in stored]
     return sorted(drop for drop in set(drops) if drop.at > since)
 

@@ -1,7 +1,7 @@
-"""Decides which stanza of a store has a moment. No I/O.
+"""Decides which stanza of a repository has a moment. No I/O.
 
 A database begins in the stanza `main`, whatever its major. Each upgrade makes another database, which gets a stanza of its own. An era
-is a time in which the store's writer ran one of them. After a restore of a moment before an upgrade, a stanza has a second era.
+is a time in which the repository's writer ran one of them. After a restore of a moment before an upgrade, a stanza has a second era.
 """
 import calendar
 import math
@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 MAIN = "main"
-UPGRADING = ""  # in place of a stanza: the writer has begun an upgrade, and the store has not learnt the outcome
+UPGRADING = ""  # in place of a stanza: the writer has begun an upgrade, and the repository has not learnt the outcome
 STAMP = "%Y%m%d-%H%M%S"
 
 

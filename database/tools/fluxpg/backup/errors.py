@@ -11,7 +11,7 @@ class Busy(Failed):
 
 
 class NotWriter(Busy):
-    """Another cluster has the store, or may have it."""
+    """Another cluster has the repository, or may have it."""
 
 
 class BadBackup(Failed):
@@ -31,7 +31,7 @@ class Superseded(Failed):
 
 
 class Unavailable(Failed):
-    """The store has not delivered: it is busy, away or cut off. That says nothing about its files."""
+    """The repository has not delivered: it is busy, away or cut off. That says nothing about its files."""
 
     @classmethod
     def because(cls, reason: str) -> "Unavailable":
@@ -39,8 +39,8 @@ class Unavailable(Failed):
 
 
 class Damaged(Failed):
-    """The store has delivered wrong bytes, or says that the file is missing."""
+    """The repository has delivered wrong bytes, or says that the file is missing."""
 
 
 class Undecodable(Damaged):
-    """The store has delivered the file, but it is damaged or has another key."""
+    """The repository has delivered the file, but it is damaged or has another key."""

@@ -15,7 +15,7 @@ from ..common.loading import EMPTIES_PATH, own_encoding
 from ..common.refusals import Defect, Uncomputed
 from ..common.text import counted, one_line, printable, quoted, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
-from . import moments, patience, postgres, reach, scratch, store, writer
+from . import moments, postgres, repository, restorable, retries, scratch, writer
 from .errors import Failed, NoRoom
 from .into import copy_back, loading, search_path
 from .pgbackrest import Stanza
@@ -133,14 +133,14 @@ class Progress:
 
 
 def _await_wal(stanza: Stanza, moment: float, progress: Progress) -> None:
-    """A later commit in the store proves that it has all earlier ones."""
+    """A later commit in the repository proves that it has all earlier ones."""
     progress.doing = lambda: "waiting for the last commits to reach the repository"
-    while time.time() < moment + reach.ON_ITS_WAY:
-        if store.last_commit(stanza) > moment:
+    while time.time() < moment + restorable.ON_ITS_WAY:
+        if repository.last_commit(stanza) > moment:
             return
         progress.beat()
         time.sleep(1)
-    if reach.may_lack(writer.read_claim(stanza.conf), moment) and (last := store.last_commit(stanza)) <= moment:
+    if restorable.may_lack(writer.read_claim(stanza.conf), moment) and (last := repository.last_commit(stanza)) <= moment:
         raise Failed(f"the repository has no commit after {utc(last)}, and may lack some. Choose an earlier time, or latest")
 
 
@@ -181,7 +181,7 @@ def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table],
 def begin(own: Settings, request: Request) -> float:
     """Refuses what cannot work, and returns the moment."""
     moment = LATEST if request.at.strip().lower() == "latest" else moments.parse_typed(request.at, time.time())
-    reach.require_past(moment)
+    restorable.require_past(moment)
     if not request.parent.is_dir():
         raise Failed(f"--scratch {request.parent} is no folder")
     if request.into:
@@ -252,18 +252,18 @@ def end(own: Settings, request: Request, choice: Choice, progress: Progress, rea
 def extract(own: Settings, conf: str, request: Request) -> None:
     """From the repository. dumps/commands.py does the same from a nightly dump."""
     moment = begin(own, request)
-    is_recent = time.time() < moment + reach.ON_ITS_WAY < LATEST
+    is_recent = time.time() < moment + restorable.ON_ITS_WAY < LATEST
     progress = Progress()
 
-    def find() -> reach.Source:
-        return patience.outlast(lambda: reach.find(own, conf, moment), progress.wait)
+    def find() -> restorable.Source:
+        return retries.outlast(lambda: restorable.find(own, conf, moment), progress.wait)
 
     source = find()
     advice = "Name a larger disk with --scratch, or use a container on another machine"
     with advising(NoRoom, advice):
         scratch.require_room(own, request.parent, source.way)
     if moment != LATEST:
-        patience.outlast(lambda: _await_wal(source.stanza, moment, progress), progress.wait)
+        retries.outlast(lambda: _await_wal(source.stanza, moment, progress), progress.wait)
     source = find() if is_recent else source
     progress.say(f"Restoring {request.at if moment == LATEST else utc(moment)} into a scratch folder in {request.parent}")
     with advising(scratch.OutOfRoom, advice), scratch.recovery(own, source.stanza, request.parent, progress.beat) as recovery:

@@ -27,7 +27,7 @@ class Feed:
 
     def restore_command(self) -> str:
         here, get = shlex.quote(str(self.scratch)), shlex.join([*self.stanza.command(), *self.get])
-        patiently = shlex.join([sys.executable, "-m", "fluxpg.backup.patience", *self.stanza, *self.get])
+        patiently = shlex.join([sys.executable, "-m", "fluxpg.backup.retries", *self.stanza, *self.get])
         return (f'echo %f >> {here}/asked; grep -qx %f {here}/planned || exit 1; mv {here}/%f.ahead "%p" 2>/dev/null || '
                 f'{get} %f "%p" 2>/dev/null || {patiently} %f "%p" 2> {here}/%f.error')
 

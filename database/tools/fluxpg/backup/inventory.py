@@ -51,7 +51,7 @@ class Inventory:
     forks: Mapping[int, Fork] = dataclasses.field(default_factory=dict)
     lives: Mapping[int, Life] = dataclasses.field(default_factory=dict)  # from the records in the WAL
     histories: Mapping[int, str] = dataclasses.field(default_factory=dict)  # the files as they are stored
-    database: int = 0  # the system identifier; 0 in a new store
+    database: int = 0  # the system identifier; 0 in a new repository
     major: int = 0
 
     @functools.cached_property

@@ -1,6 +1,6 @@
 """Keeps what `patronictl edit-config` has set, for a restore to any moment.
 
-The settings may hold secrets, so they are a file in the store. The database only names the file: see notes.py.
+The settings may hold secrets, so they are a file in the repository. The database only names the file: see notes.py.
 """
 import contextlib
 import functools
@@ -11,7 +11,7 @@ from typing import Any
 
 from ..common import cluster
 from ..contract import RESTORED_SETTINGS
-from . import notes, patience, store
+from . import notes, repository, retries
 from .errors import Undecodable
 from .postgres import Server
 
@@ -54,16 +54,16 @@ def _dynamic(data: Path) -> Config | None:
 
 
 def keep(server: Server, data: Path) -> None:
-    """Only the store's writer may call it."""
+    """Only the repository's writer may call it."""
     if (config := _dynamic(data)) is None:
         return
     part, name = operators_part(config, _of_variables()), notes.read(server).get("settings")
     with contextlib.suppress(Undecodable):
-        if name is not None and (store.read_own_file(f"settings/{name}") if name else {}) == part:
+        if name is not None and (repository.read_own_file(f"settings/{name}") if name else {}) == part:
             return
     name = secrets.token_hex(8) if part else ""
     if part:
-        store.write_own_file(f"settings/{name}", part)
+        repository.write_own_file(f"settings/{name}", part)
     notes.update(server, settings=name)
 
 
@@ -72,8 +72,8 @@ def bring_back(server: Server, conf: str, data: Path) -> None:
     name = notes.read(server).get("settings")
     kept: Any = None
     with contextlib.suppress(Undecodable):
-        read = functools.partial(store.read_own_file, f"settings/{name}", conf)
-        kept = patience.outlast(read) if name else {} if name == "" else None
+        read = functools.partial(repository.read_own_file, f"settings/{name}", conf)
+        kept = retries.outlast(read) if name else {} if name == "" else None
     if kept is None:
         kept = {"changed": {"postgresql": {"parameters": _parameters(_dynamic(data) or {})}}, "variables": {}}
     (data / RESTORED_SETTINGS).write_text(json.dumps(restored(kept, _of_variables())))

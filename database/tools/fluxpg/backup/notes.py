@@ -5,10 +5,10 @@ from typing import Any
 from .postgres import Server
 
 ROLE = "fluxpg_backups"
-# copy: restored, and not yet the store's writer      seen: it has seen another writer at work
+# copy: restored, and not yet the repository's writer      seen: it has seen another writer at work
 # off: what the restore has turned off, by database   beside: the cluster that it was restored from was alive
-# names: finds the subscriptions of `off` again after an upgrade, see outside.py
-# settings: the name of a file in the store, see kept_settings.py
+# names: finds the subscriptions of `off` again after an upgrade, see activation.py
+# settings: the name of a file in the repository, see kept_settings.py
 Notes = dict[str, Any]
 
 

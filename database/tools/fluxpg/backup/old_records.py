@@ -1,6 +1,6 @@
 """Completes what earlier releases have stored about backups and dumps, so that the other modules know only today's form.
 
-A dump of 0.5.0 also names fewer settings and pinned functions. Only a running server can supply these, so dumps/reviving.py does.
+A dump of 0.5.0 also names fewer settings and pinned functions. Only a running server can supply these, so dumps/scratch_load.py does.
 """
 import re
 import shutil

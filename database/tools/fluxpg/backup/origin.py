@@ -19,7 +19,7 @@ KEYS = ("name", "timeline", "reached", "wish")  # of the fields of Origin in tha
 class Origin(NamedTuple):
     name: str = ""  # random; empty: this is the database's first cluster, or its restore has left no such file
     timeline: int = 0  # the first of its own
-    reached: float = 0  # the time of the last commit that it has got from the store
+    reached: float = 0  # the time of the last commit that it has got from the repository
     restore_point: str = ""  # see Settings.restore_point
 
 

@@ -7,7 +7,7 @@ import time
 from ..common import cluster
 from ..common.report import Condition
 from ..common.wal import history_name, parse_history
-from . import claim, eras, notes, old_records, origin, outside, pgbackrest, postgres, store, wal_queue, writer
+from . import activation, claim, eras, notes, old_records, origin, pgbackrest, postgres, repository, wal_queue, writer
 from .claim import Claim, Role, Watch
 from .eras import Era
 from .errors import Failed
@@ -18,8 +18,8 @@ WITHOUT_POSTGRES = 120  # seconds for which the claim is renewed while PostgreSQ
 
 
 def obstacle(own: Settings) -> str:
-    """Two clusters that have begun a timeline of the same number cannot share a store: their files have the same names."""
-    current, inventory = postgres.current_segment(own), store.read(pgbackrest.own_stanza())
+    """Two clusters that have begun a timeline of the same number cannot share a repository: their files have the same names."""
+    current, inventory = postgres.current_segment(own), repository.read(pgbackrest.own_stanza())
     if not current:
         return "this node is no longer the primary"
     history = WAL / history_name(current.timeline)
@@ -42,7 +42,7 @@ def take(own: Settings, watch: Watch, may_return: bool) -> bool:
 
 
 def _with_own_era(found: Claim | None) -> tuple[Era, ...]:
-    """The era begins when this database was made or restored, but not while another cluster still had the store."""
+    """The era begins when this database was made or restored, but not while another cluster still had the repository."""
     stanza = origin.stanza()
     if found and found.eras and found.eras[-1].stanza == stanza:
         return found.eras
@@ -52,7 +52,7 @@ def _with_own_era(found: Claim | None) -> tuple[Era, ...]:
 
 
 def _prolong(found: Claim) -> None:
-    """The store learns of an upgrade beforehand, because the new database may take writes and be lost before it reaches the store."""
+    """An upgrade is announced beforehand, because the new database may take writes and be lost before it reaches the repository."""
     now = time.time()
     if origin.is_upgrading():
         found = found._replace(eras=eras.followed_by(writer.eras_of(found), Era(math.ceil(now), eras.UPGRADING)))
@@ -104,16 +104,16 @@ class Ownership:
 
     def _sleep(self, was_upgrading: bool) -> None:
         """The upgrade of a small database would fit between two renewals."""
-        is_waiting = self.error or self.role == Role.WAITS or self.outside() == outside.FOR_NOW
+        is_waiting = self.error or self.role == Role.WAITS or self.why_inactive() == activation.FOR_NOW
         for _ in range(WHILE_WAITING if is_waiting else claim.RENEW):
             if self.wake.wait(1) or origin.is_upgrading() != was_upgrading:
                 return
 
-    def outside(self) -> Condition | None:
+    def why_inactive(self) -> Condition | None:
         """Why subscriptions, jobs and alerts are off."""
         if "off" not in self.notes:
             return None
-        return outside.BESIDE if self.notes.get("beside") else outside.FOR_NOW
+        return activation.BESIDE if self.notes.get("beside") else activation.FOR_NOW
 
     def step(self) -> None:
         has_just_stopped = origin.is_upgrading() and not postgres.current_segment(self.own)
@@ -121,7 +121,7 @@ class Ownership:
             self._hold()
             return
         if self.notes.keys() - {"settings"}:
-            with contextlib.suppress(Failed):  # a PostgreSQL that is too busy still has its store
+            with contextlib.suppress(Failed):  # a PostgreSQL that is too busy still has its repository
                 self.notes = notes.read(self.server)
         found = writer.read_claim()
         found = found and writer.after_upgrade(found)
@@ -129,7 +129,7 @@ class Ownership:
             self._renew(found)
         else:
             self._watch()
-        if self.outside() == outside.FOR_NOW:
+        if self.why_inactive() == activation.FOR_NOW:
             self._judge_source()
 
     def _hold(self) -> None:
@@ -184,7 +184,7 @@ class Ownership:
         stanza = pgbackrest.own_stanza()
         if not is_copy or writer.read_eras()[-1].stanza != stanza.name:
             return True
-        return store.last_commit(stanza) > origin.read().reached
+        return repository.last_commit(stanza) > origin.read().reached
 
     def _judge_source(self) -> None:
         """Two clusters must not both run the subscriptions and jobs. So a restored one turns them on only when the original is gone."""
@@ -194,14 +194,14 @@ class Ownership:
                 self.notes = notes.update(self.server, beside=True)
                 return
         if self._source_is_gone():
-            outside.turn_on(self.server)
+            activation.turn_on(self.server)
             self.notes = notes.read(self.server)
 
     def _source_may_live(self) -> bool:
         """The silence of a repository with backups and without a claim proves nothing, because its writer may be idle."""
         if self.source_watch.seen:
             return True
-        return not writer.read_claim(SOURCE) and bool(store.databases(SOURCE))
+        return not writer.read_claim(SOURCE) and bool(repository.databases(SOURCE))
 
     def _source_is_gone(self) -> bool:
         if self.own.restore_from:

@@ -21,7 +21,7 @@ UNAVAILABLE = re.compile(r"""
     (\[|HTTP\ request\ failed\ with\ )(408|429|(?!501)5\d\d)\b | <Code>RequestTimeout<
   | unable\ to\ (get\ address\ for|connect\ to)\ '(?!dbname=) | \btimeout\ (after|\w+ing)\b
   | TLS\ (syscall\ )?error | unexpected\ (TLS\ eof|EOF\ reading\ HTTP|eof\ while\ reading\ line)
-  | HTTP\ (version\ of\ )?response\ (status\ )?' | invalid\ xml   # not an answer of the store
+  | HTTP\ (version\ of\ )?response\ (status\ )?' | invalid\ xml   # not an answer of the repository
   | libssh2\ handshake\ failed | libssh2\ err(or|no)\ \[-(7|9|13|30|43)\]   # of the socket
   | Connection\ (reset|timed\ out) | Stale\ file\ handle | Transport\ endpoint""", re.X)
 # By the number of the error, by its name, or by its text where `verify` logs neither.
@@ -32,7 +32,7 @@ DAMAGED = re.compile(r"""
 
 
 class Stanza(NamedTuple):
-    """The part of a store that has one database: see eras.py."""
+    """The part of a repository that has one database: see eras.py."""
     conf: str
     name: str = MAIN
 
@@ -97,7 +97,7 @@ def _refused_value(text: str) -> str:
 def sentence(text: str) -> str:
     if refusal := _refused_value(text):
         return refusal
-    answer = re.search("<Message>(.*?)</Message>", text)  # of the store
+    answer = re.search("<Message>(.*?)</Message>", text)  # of the repository
     error = re.search(r"(?:ERROR: )?\[\w+\]:? (.*)", text)
     return (error[1] if error else " ".join(text.split())).rstrip(":") + (f": {answer[1]}" if answer else "")
 
@@ -131,7 +131,7 @@ def verify(stanza: Stanza, label: str) -> None:
     """Reads each file of the backup, and the WAL.
 
     pgBackRest exits with 0 whatever it finds, and takes a backup without a manifest for one that is being made. It calls a file invalid
-    also if the store has not delivered it, and tells the difference only in its log.
+    also if the repository has not delivered it, and tells the difference only in its log.
     """
     options = [f"--set={label}", "--output=text", "--verbose", "--protocol-timeout=86430"]
     done = subprocess.run([*stanza.command("detail"), "verify", *options], stdin=subprocess.DEVNULL, capture_output=True, text=True,
@@ -144,7 +144,7 @@ def verify(stanza: Stanza, label: str) -> None:
 
 
 def archive_path(said: Any) -> str:
-    """Where the store keeps WAL, from the answer of info()."""
+    """Where the repository keeps WAL, from the answer of info()."""
     return f"archive/{said['name']}/{said['db'][-1]['version']}-{said['db'][-1]['id']}"
 
 

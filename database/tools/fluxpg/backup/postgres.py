@@ -91,7 +91,7 @@ def identifier(own: Settings) -> int:
 
 
 def archives_every(own: Settings) -> int:
-    """Seconds after which a commit is sent to the store; 0 if a setting prevents that."""
+    """Seconds after which a commit is sent to the repository; 0 if a setting prevents that."""
     return int(sql(own, "SELECT setting FROM pg_settings WHERE name = 'archive_timeout' "
                         "AND current_setting('archive_command') LIKE '%pgbackrest%'") or 0)
 

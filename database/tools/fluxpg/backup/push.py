@@ -1,4 +1,7 @@
-"""PostgreSQL's archive_command: only the store's writer sends its WAL. pgBackRest makes no backup unless that setting contains its name."""
+"""PostgreSQL's archive_command: only the repository's writer sends its WAL.
+
+pgBackRest makes no backup unless that setting contains its name.
+"""
 import contextlib
 import signal
 import sys

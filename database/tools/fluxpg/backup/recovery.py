@@ -13,7 +13,7 @@ from ..common.host import end_restore_workers
 from ..common.private_server import PORT, PrivateServer, fatal, is_ready
 from ..common.text import amount, utc
 from ..common.wal import format_history, history_name
-from . import patience, pgbackrest
+from . import pgbackrest, retries
 from .errors import BadBackup, Cancelled, Damaged, Failed, Unavailable
 from .feed import Feed
 from .inventory import Inventory
@@ -31,7 +31,7 @@ SETTINGS = {"hot_standby": "off", "ssl": "off", "synchronous_standby_names": "",
             "archive_cleanup_command": "", "recovery_end_command": "", "session_preload_libraries": "", "ident_file": "/dev/null"}
 SCRATCH_SETTINGS = {"archive_mode": "off", "fsync": "off", "min_wal_size": "32MB", "max_wal_size": "256MB", "wal_keep_size": "0",
                     "shared_buffers": "64MB", "huge_pages": "off"}
-LEFT_TO_OTHERS = 20  # numbers of timelines, because the cluster that wrote the store may still live, or return
+LEFT_TO_OTHERS = 20  # numbers of timelines, because the cluster that wrote the repository may still live, or return
 DROP_WITHIN = 8  # segments before the end, in which an unfinished DROP DATABASE is looked for
 # The invalid databases, with the size of one of their files if it exists. A tablespace has a folder for each major that has used it.
 INVALID = """SELECT ARRAY[oid::text, (pg_stat_file(CASE dattablespace WHEN 1663 THEN 'base'
@@ -61,7 +61,7 @@ class Recovery:
 
     def __init__(self, own: Settings, stanza: Stanza, data: Path, beat: Callable[[], None], tablespaces: Path | None = None,
                  before_replay: Callable[[], None] = lambda: None, taken: int = 0) -> None:
-        self.taken = taken  # the highest timeline in another store that the new cluster will write to
+        self.taken = taken  # the highest timeline in another repository that the new cluster will write to
         self.own, self.stanza, self.data = own, stanza, data
         self.beat, self.tablespaces, self.before_replay = beat, tablespaces, before_replay
         self.doing: Callable[[], str] = lambda: "starting"
@@ -71,17 +71,17 @@ class Recovery:
         """Those of the backup's major, once it is copied."""
         return majors.programs_for(self.data)
 
-    def run(self, store: Inventory, moment: float = LATEST, falls_back: bool = True) -> Outcome:
+    def run(self, inventory: Inventory, moment: float = LATEST, falls_back: bool = True) -> Outcome:
         """Leaves a stopped database. For a moment, fails instead of ending before it at a gap."""
-        first = way = plan(store, moment)
+        first = way = plan(inventory, moment)
         failures: dict[str, BadBackup] = {}
         while True:
             try:
-                outcome = self._restore(store, way, {"recovery_target_time": exact(moment)} if moment != LATEST else {})
+                outcome = self._restore(inventory, way, {"recovery_target_time": exact(moment)} if moment != LATEST else {})
                 return outcome._replace(passed_over="; ".join(map(str, failures.values())))
             except BadBackup as error:
                 failures[way.backup.label] = error
-            way = plan(store, moment, frozenset(failures))
+            way = plan(inventory, moment, frozenset(failures))
             if not falls_back or way.backup.label in failures:
                 raise failures[first.backup.label]
 
@@ -92,17 +92,17 @@ class Recovery:
             with self._server(scratch).running("the restored database", self._settings(), self.beat):
                 yield Server(self.own, str(scratch), PORT)
 
-    def _restore(self, store: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
+    def _restore(self, inventory: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
         with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.stanza, self.data, way.segments)) as feed:
-            patience.persist(self.stanza, lambda: self._copy(way, scratch), self.wait, lambda: size_of(self.data))
+            retries.persist(self.stanza, lambda: self._copy(way, scratch), self.wait, lambda: size_of(self.data))
             self.before_replay()
-            self._write_histories(store, way.timeline)
+            self._write_histories(inventory, way.timeline)
             self.doing = lambda: f"replaying WAL file {min(feed.position + 1, len(way.segments))} of {len(way.segments)} at most"
             outcome = self._replay(feed, way, target)
             before_drop = self._undo_drops(feed, "recovery_target_time" in target)
         if not before_drop:
             return outcome
-        return self._restore(store, way, {"recovery_target_lsn": before_drop, "recovery_target_inclusive": "off"})
+        return self._restore(inventory, way, {"recovery_target_lsn": before_drop, "recovery_target_inclusive": "off"})
 
     def _undo_drops(self, feed: Feed, may_go_back: bool) -> str:
         """DROP DATABASE marks its database as invalid and deletes the files before it commits, so a restore replays that.
@@ -116,7 +116,7 @@ class Recovery:
         gone = "|".join(oid for oid, size in invalid if not size)
         places: list[str] = []
         for segment in feed.segments[:feed.position + 1][-DROP_WITHIN:] if gone and may_go_back else ():
-            file = patience.persist(self.stanza, functools.partial(feed.fetch, segment), self.wait)
+            file = retries.persist(self.stanza, functools.partial(feed.fetch, segment), self.wait)
             said = subprocess.run([f"{self.programs}/pg_waldump", "--rmgr=Database", file], capture_output=True, text=True)
             places += re.findall(rf"lsn: (\S+), prev \S+ desc: DROP dir.* \d+/(?:{gone})$", said.stdout, re.M)
         return places[0] if places else ""
@@ -147,15 +147,15 @@ class Recovery:
             print(f"The restore waits for the repository, and keeps what it has: {error}", flush=True)
         self.beat()
 
-    def _write_histories(self, store: Inventory, target: int) -> None:
-        """PostgreSQL gives the new timeline the first number without a history file. Placeholders keep it off the store's numbers.
+    def _write_histories(self, inventory: Inventory, target: int) -> None:
+        """PostgreSQL gives the new timeline the first number without a history file. Placeholders keep it off the repository's numbers.
 
         They stay, because a node with an older copy fetches the history of every number up to the primary's.
         """
         wal = self.data / "pg_wal"
-        for timeline in set(store.lineages[target].parts) - {1}:
-            (wal / history_name(timeline)).write_text(format_history(timeline, store.forks))
-        taken = max([*store.lineages, *store.histories, self.taken]) + LEFT_TO_OTHERS
+        for timeline in set(inventory.lineages[target].parts) - {1}:
+            (wal / history_name(timeline)).write_text(format_history(timeline, inventory.forks))
+        taken = max([*inventory.lineages, *inventory.histories, self.taken]) + LEFT_TO_OTHERS
         for timeline in range(target + 1, taken + 1):
             (wal / history_name(timeline)).touch()
 
@@ -166,7 +166,7 @@ class Recovery:
         times = re.findall("last completed transaction was at log time (.*)", log)
         end = times[-1] if times else f"the backup of {utc(way.backup.stopped)}"
         reached = parse_logged(times[-1]) if times else way.backup.stopped
-        # PostgreSQL takes a damaged record, and an error of the store, for the end of the WAL.
+        # PostgreSQL takes a damaged record, and an error of the repository, for the end of the WAL.
         stuck = feed.stuck_at()
         if target and code == 0:  # PostgreSQL has met a later transaction
             return Outcome(way, end, reached, "")
@@ -205,7 +205,7 @@ class Recovery:
 
 
 def _not_copied(way: Plan, said: str, conf: str) -> Failed:
-    """Only damage counts against the backup. A store that refuses or does not answer would do the same for an older one."""
+    """Only damage counts against the backup. A repository that refuses or does not answer would do the same for an older one."""
     error = pgbackrest.failure(said, conf)
     if isinstance(error, Unavailable):
         return error

@@ -10,7 +10,7 @@ from ..common.host import end_restore_workers
 from ..common.report import Condition, Report
 from ..common.text import utc
 from ..contract import SET_ASIDE, UNFINISHED
-from . import claim, eras, kept_settings, moments, old_records, origin, outside, patience, peers, reach, store, writer
+from . import activation, claim, eras, kept_settings, moments, old_records, origin, reporting, repository, restorable, retries, writer
 from .errors import Cancelled, Failed
 from .pgbackrest import Stanza
 from .plan import LATEST
@@ -29,15 +29,15 @@ class Restoring:
     def __init__(self, own: Settings) -> None:
         self.own = own
         text = f"{_name(own)}: {cluster.patroni().get('name')} has been restoring since {utc(time.time())}"
-        last = peers.last_told(own)
+        last = reporting.last_told(own)
         failed = [each for each in (last.report.conditions if last else []) if each.subject == _failed_subject(own)]
-        self.conditions = [peers.failure("restoring", text), *failed]
+        self.conditions = [reporting.failure("restoring", text), *failed]
         self.next, self.watch = 0.0, _first_watch(own)
 
     def beat(self) -> None:
         if time.monotonic() >= self.next:
             self.next = time.monotonic() + 10
-            with contextlib.suppress(Failed):  # the restore tells of a store that is away
+            with contextlib.suppress(Failed):  # the restore tells of a repository that is away
                 self.watch = writer.look(self.watch, _source(self.own))
                 writer.keep_watch(self.watch)
             _tell(self.own, self.conditions, self.watch)
@@ -75,9 +75,9 @@ def _held_back(own: Settings, watch: claim.Watch) -> list[Condition]:
     if not own.restore:
         return []
     if watch.seen:
-        return [outside.BESIDE]
+        return [activation.BESIDE]
     is_watching = bool(watch.sign) and time.clock_gettime(time.CLOCK_BOOTTIME) - watch.looked <= claim.BLIND
-    return [outside.FOR_NOW] if is_watching and watch.silence < claim.GONE else []
+    return [activation.FOR_NOW] if is_watching and watch.silence < claim.GONE else []
 
 
 def _failed_subject(own: Settings) -> str:
@@ -86,7 +86,7 @@ def _failed_subject(own: Settings) -> str:
 
 def _tell(own: Settings, conditions: list[Condition], watch: claim.Watch) -> None:
     causes = [each.text for each in conditions if each.subject == _failed_subject(own)]  # `status` shows the summary above all problems
-    peers.tell_all(own, Report(conditions + _held_back(own, watch), ". ".join(["no database yet", *causes])))
+    reporting.tell_all(own, Report(conditions + _held_back(own, watch), ". ".join(["no database yet", *causes])))
 
 
 def restore(own: Settings) -> None:
@@ -96,12 +96,12 @@ def restore(own: Settings) -> None:
         if not (DATA / "PG_VERSION").exists():
             shutil.rmtree(NEW, ignore_errors=True)
         text = f"{_name(own)} failed on {cluster.patroni().get('name')}, and is tried again: {error}"
-        _tell(own, [peers.failure(_failed_subject(own), text)], writer.kept_watch())
+        _tell(own, [reporting.failure(_failed_subject(own), text)], writer.kept_watch())
         raise Failed(f"{_name(own)} failed: {error}") from None
 
 
 def _choose(own: Settings) -> tuple[str, float, str]:
-    """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
+    """The repository, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
     if not own.restore:
         return CONF, LATEST, ""  # RESTORE_FROM and RESTORE_AS_OF may be left over
     if not own.restore_point and _has_outlived_source():
@@ -111,43 +111,43 @@ def _choose(own: Settings) -> tuple[str, float, str]:
         return SOURCE, LATEST, ""
     remark = ""
     if (found := writer.read_claim(CONF)) and own.restore_point in found.restore_points:
-        if not (own.as_of or _reads_another_store()) or _has_gone_on(found, own.restore_point):
+        if not (own.as_of or _reads_another_repository()) or _has_gone_on(found, own.restore_point):
             return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
                                   "with a time that differs by a fraction of a second")
         remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"
     moment = moments.parse(own.target).timestamp() if own.target else LATEST
-    reach.require_past(moment)
+    restorable.require_past(moment)
     return AS_OF if own.as_of else SOURCE, moment, remark
 
 
 def _has_outlived_source() -> bool:
     """True for a second app that has replaced the first one, and still has RESTORE_FROM. A drill ends before its source does."""
-    if not _reads_another_store() or not (found := writer.read_claim(CONF)):
+    if not _reads_another_repository() or not (found := writer.read_claim(CONF)):
         return False
-    if not store.databases(SOURCE):
+    if not repository.databases(SOURCE):
         return False  # RESTORE_FROM may be misspelt
     source = writer.read_claim(SOURCE)
     if source and found.at <= source.at + claim.GONE_AFTER_LIFE:
         return False
-    return bool(store.backups_in(Stanza(CONF, writer.eras_of(found)[-1].stanza)))
+    return bool(repository.backups_in(Stanza(CONF, writer.eras_of(found)[-1].stanza)))
 
 
 def _has_gone_on(found: claim.Claim, restore_point: str) -> bool:
     last = writer.eras_of(found)[-1].stanza
     if last == eras.UPGRADING:
         return True
-    return claim.has_backup_since(found, restore_point, (each.timeline for each in store.backups_in(Stanza(CONF, last))))
+    return claim.has_backup_since(found, restore_point, (each.timeline for each in repository.backups_in(Stanza(CONF, last))))
 
 
-def _reads_another_store() -> bool:
-    return store.path(SOURCE) != store.path(CONF)
+def _reads_another_repository() -> bool:
+    return repository.path(SOURCE) != repository.path(CONF)
 
 
 def _own_timeline(source: Stanza) -> int:
-    """A cluster that was restored from another app before has left WAL in this app's store, and its names must not be used again."""
-    with contextlib.suppress(Failed):  # the restore does not need that store, and `status` will tell what is wrong with it
-        if source.conf == AS_OF or (source.conf == SOURCE and _reads_another_store()):
-            return patience.outlast(lambda: store.highest_timeline(Stanza(CONF, source.name)))
+    """A cluster that was restored from another app before has left WAL in this app's repository, and its names must not be used again."""
+    with contextlib.suppress(Failed):  # the restore does not need that repository, and `status` will tell what is wrong with it
+        if source.conf == AS_OF or (source.conf == SOURCE and _reads_another_repository()):
+            return retries.outlast(lambda: repository.highest_timeline(Stanza(CONF, source.name)))
     return 0
 
 
@@ -166,14 +166,14 @@ def _restore(own: Settings) -> None:
     restoring = Restoring(own)
     restoring.beat()
     conf, moment, remark = _choose(own)
-    stanza, inventory, _ = reach.find(own, conf, moment)
+    stanza, inventory, _ = restorable.find(own, conf, moment)
     NEW.mkdir(0o700)
     recovery = Recovery(own, stanza, NEW, restoring.beat, taken=_own_timeline(stanza))
     outcome = recovery.run(inventory, moment)
     with recovery.opened() as server:
         kept_settings.bring_back(server, conf, NEW)
-        outside.turn_off(server)
-        gap = outside.gap(server, outcome.end)
+        activation.turn_off(server)
+        gap = activation.gap(server, outcome.end)
         timeline = int(server.sql("SELECT timeline_id FROM pg_control_checkpoint()"))
     restore_point = own.restore_point if conf != CONF else ""
     origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, outcome.reached, restore_point))

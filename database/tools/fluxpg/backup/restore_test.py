@@ -11,7 +11,7 @@ from typing import NamedTuple
 from ..common import child, cluster, fields, host
 from ..common.report import Condition
 from ..common.text import span, utc
-from . import origin, patience, peers, pgbackrest, reach, scratch, store, writer
+from . import origin, pgbackrest, reporting, repository, restorable, retries, scratch, writer
 from .errors import BadBackup, Damaged, Failed, NoRoom, Superseded, Unavailable
 from .pgbackrest import Stanza
 from .plan import Plan
@@ -66,36 +66,36 @@ def lines(last: Result, own: Settings, now: float) -> tuple[str, list[Condition]
     remark = f"Backups were {done} {span(now - last.passed_at)} ago" if last.passed_at else ""
     if last.error:
         text = f"backups: they have failed their restore test, and nothing expires until they pass: {last.error}"
-        return remark, [peers.failure("proof", text)]
+        return remark, [reporting.failure("proof", text)]
     problems = []
     if last.put_off:
         text = f"backups: their restore test is put off for an hour, because {last.put_off}"
-        problems.append(peers.failure("proof-put-off", text)._replace(severity="warning"))
+        problems.append(reporting.failure("proof-put-off", text)._replace(severity="warning"))
     is_late = last.passed_at and now - last.passed_at > 2 * own.verify_every + 86400
     if is_late:
-        problems.append(peers.failure("proof-late", f"backups: no node has tested a restore since {utc(last.passed_at)}"))
+        problems.append(reporting.failure("proof-late", f"backups: no node has tested a restore since {utc(last.passed_at)}"))
     return remark, problems
 
 
 def _verify_files(stanza: Stanza, way: Plan) -> None:
     try:
-        patience.persist(stanza, lambda: pgbackrest.verify(stanza, way.backup.label))
+        retries.persist(stanza, lambda: pgbackrest.verify(stanza, way.backup.label))
     except Damaged:
         raise BadBackup(f"the backup of {utc(way.backup.stopped)} has files that are missing or damaged") from None
 
 
 def _require_latest(stanza: Stanza) -> None:
     """A test of the old major's backups must not count for those of the new one."""
-    if patience.outlast(writer.read_eras)[-1].stanza != stanza.name:
+    if retries.outlast(writer.read_eras)[-1].stanza != stanza.name:
         raise Superseded("the cluster has begun to change its major version during the test. Run it again")
 
 
-def try_restore(own: Settings, beat: Callable[[], None], waiting: patience.Waiting) -> tuple[Outcome, str]:
+def try_restore(own: Settings, beat: Callable[[], None], waiting: retries.Waiting) -> tuple[Outcome, str]:
     """Does what RESTORE=latest does, in a scratch directory. Also returns the number of pages."""
-    stanza, inventory, way = patience.outlast(lambda: reach.find(own, CONF), waiting)
-    with contextlib.suppress(FileNotFoundError):  # a node without a database can check the store, too
+    stanza, inventory, way = retries.outlast(lambda: restorable.find(own, CONF), waiting)
+    with contextlib.suppress(FileNotFoundError):  # a node without a database can check the repository, too
         if origin.database() != inventory.database:
-            writer.require_related(store.databases(CONF))
+            writer.require_related(repository.databases(CONF))
     scratch.require_room(own, HOME, way)
     with scratch.recovery(own, stanza, HOME, beat) as recovery:
         outcome = recovery.run(inventory, falls_back=False)
@@ -150,7 +150,7 @@ def run(own: Settings) -> None:
                 try_restore(own, beat, lambda _: beat())
             record(own, None)
         except NoRoom:
-            stanza, _, way = patience.outlast(lambda: reach.find(own, CONF))
+            stanza, _, way = retries.outlast(lambda: restorable.find(own, CONF))
             if way.missing:
                 raise Failed(f"a restore would be incomplete: {way.missing}") from None
             _verify_files(stanza, way)

@@ -1,4 +1,4 @@
-"""`backup run`: the primary watches the store and starts each backup when it is due. The other nodes repeat its report."""
+"""`backup run`: the primary watches the repository and starts each backup when it is due. The other nodes repeat its report."""
 import contextlib
 import signal
 import subprocess
@@ -10,7 +10,7 @@ from typing import Any
 
 from ..common.report import Report
 from ..common.text import utc
-from . import drops, kept_settings, origin, peers, postgres, restore_test, status, upkeep, wal_queue, writer
+from . import drops, kept_settings, origin, postgres, reporting, restore_test, status, upkeep, wal_queue, writer
 from .claim import Role
 from .coverage import Coverage
 from .errors import OTHER_CHANGES, Busy, Failed
@@ -20,7 +20,7 @@ from .ownership import Ownership
 LOOK_NOW = HOME / "backup-look"  # a command touches it, so that `status` agrees with its answer
 
 CYCLE = 10  # seconds, as all that follow
-LOOK_AT_STORE = 300  # each look costs some requests
+LOOK_AT_REPOSITORY = 300  # each look costs some requests
 AGAIN = 30  # between two backups; doubles while they do not help
 AGAIN_AT_MOST = 600
 STALE = 60  # an older report is shown with its time
@@ -43,7 +43,7 @@ def _touched(file: Path) -> int:
 
 
 class Primary:
-    """One term of this node as the primary. Threads talk to the store, so that the report stays true while it hangs."""
+    """One term of this node as the primary. Threads talk to the repository, so that the report stays true while it hangs."""
 
     def __init__(self, own: Settings, term: tuple[int, int]) -> None:
         self.own = own
@@ -74,7 +74,7 @@ class Primary:
             self.pause = min(2 * self.pause, AGAIN_AT_MOST)
         touches = (_touched(wal_queue.GIVEN_UP), _touched(LOOK_NOW))
         if not self.look and (time.monotonic() >= self.look_at or touches != self.touches):
-            self.touches, self.look_at = touches, time.monotonic() + LOOK_AT_STORE
+            self.touches, self.look_at = touches, time.monotonic() + LOOK_AT_REPOSITORY
             self.look = self.threads.submit(upkeep.mend, self.own)
         kind = self.found and due(self.own, self.found, time.time(), self.last_test.damaged_since)
         if kind and not (self.look or self.backup or self.unreadable) and time.monotonic() >= self.back_up_at:
@@ -101,10 +101,10 @@ class Primary:
         again = CYCLE
         try:
             self.found, self.given_up, self.unreadable = look.result(), self.touches[0], ""
-            again = AGAIN if self.found.missing or self.found.resend else LOOK_AT_STORE
+            again = AGAIN if self.found.missing or self.found.resend else LOOK_AT_REPOSITORY
             if not due(self.own, self.found, time.time(), self.last_test.damaged_since):
                 self.failed, self.pause, self.back_up_at = "", AGAIN, 0.0
-        except Busy:  # WAL is being archived, or the store is not ours
+        except Busy:  # WAL is being archived, or the repository is not ours
             pass
         except (Failed, OSError) as error:
             self.unreadable = str(error)
@@ -133,37 +133,37 @@ class Primary:
 
 def of_restore(own: Settings, said: Report, ownership: Ownership) -> Report:
     """Adds where this database came from."""
-    first, problems = said.summary, [*said.conditions, *filter(None, [ownership.outside()])]
+    first, problems = said.summary, [*said.conditions, *filter(None, [ownership.why_inactive()])]
     at, end = origin.restored()
     if own.restore_problem:
         # A corrected time may differ from the one that was used. After a loss of the volumes, the cluster would then go back to it.
         advice = "This cluster has its database, so remove RESTORE" + " and RESTORE_FROM" * bool(own.restore_from)
-        problems.append(peers.failure("variables", f"{own.restore_problem}. {advice}"))
+        problems.append(reporting.failure("variables", f"{own.restore_problem}. {advice}"))
     if own.restore and time.time() - at >= TELL_OF_RESTORE:
         first += ". Remove RESTORE: the nodes restore a lost database without it, and first make sure that it is lost"
     if time.time() - at < TELL_OF_RESTORE:
         first += f". This database was restored up to {end}"
     if at and own.imports:
-        problems.append(peers.failure("import", f"IMPORT_FROM was not used, because the repository had a backup. This database was "
-                                                f"restored up to {end}. To accept that, remove IMPORT_FROM. To import instead, begin again "
-                                                "with empty volumes and another BACKUP_PATH"))
+        problems.append(reporting.failure("import", f"IMPORT_FROM was not used, because the repository had a backup. This database was "
+                                                    f"restored up to {end}. To accept that, remove IMPORT_FROM. To import instead, begin "
+                                                    "again with empty volumes and another BACKUP_PATH"))
     # Nobody may have been watching the restore, so these last.
     with contextlib.suppress(FileNotFoundError):
-        problems.append(peers.failure("incomplete", f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. Later "
-                                                    f"writes are missing. To accept that, delete {DATA / INCOMPLETE} on all nodes"))
+        problems.append(reporting.failure("incomplete", f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. Later "
+                                                        f"writes are missing. To accept that, delete {DATA / INCOMPLETE} on all nodes"))
     with contextlib.suppress(FileNotFoundError):
         text = f"{(DATA / SUBSCRIPTION_GAP).read_text()}. To end this warning, delete {DATA / SUBSCRIPTION_GAP} on all nodes"
-        problems.append(peers.failure("subscriptions", text)._replace(severity="warning"))
+        problems.append(reporting.failure("subscriptions", text)._replace(severity="warning"))
     if own.restore and own.restore_from:
         first += f". Remove RESTORE_FROM: a later restore would read the backups of {own.restore_from}"
     return said._replace(summary=first, conditions=problems)
 
 
-def of_other_store(role: Role, error: str) -> Report:
-    """For a cluster that is not the store's writer."""
+def of_other_repository(role: Role, error: str) -> Report:
+    """For a cluster that is not the repository's writer."""
     if role == Role.DISPLACED:
-        return Report([peers.failure("other-writer", f"backups: {writer.SENTENCES[role]}")], "no backups")
-    return Report([peers.failure("store", f"backups: {error}")] if error and role == Role.WAITS else [], writer.SENTENCES[role])
+        return Report([reporting.failure("other-writer", f"backups: {writer.SENTENCES[role]}")], "no backups")
+    return Report([reporting.failure("store", f"backups: {error}")] if error and role == Role.WAITS else [], writer.SENTENCES[role])
 
 
 class RestoreTester:
@@ -174,13 +174,13 @@ class RestoreTester:
         self.known = (0.0, 0.0)  # the times of the upgrade and of the oldest backup. A change can make the restore test due
         self.process: subprocess.Popen[bytes] | None = None
 
-    def step(self, told: peers.Told, is_primary: bool) -> None:
+    def step(self, told: reporting.Told, is_primary: bool) -> None:
         known = (origin.upgrade().at, told.report.figures.get("oldest", 0))
         if known != self.known:
             self.known, self.ask_at = known, 0.0
         if time.monotonic() < self.ask_at or (self.process and self.process.poll() is None) or time.time() - told.at > STALE:
             return
-        self.ask_at, figures = time.monotonic() + min(self.own.verify_every / 4, LOOK_AT_STORE), told.report.figures
+        self.ask_at, figures = time.monotonic() + min(self.own.verify_every / 4, LOOK_AT_REPOSITORY), told.report.figures
         if "oldest" not in figures:
             return
         is_overdue = time.time() - figures.get("verified", figures["oldest"]) > self.own.verify_every + 86400
@@ -190,23 +190,23 @@ class RestoreTester:
             self.process = subprocess.Popen(["/usr/local/bin/backup", "prove"])
 
 
-def repeated(told: peers.Told, now: float) -> Report:
+def repeated(told: reporting.Told, now: float) -> Report:
     said = told.report
     if now - told.at > STALE:
         said = said._replace(summary=f"as of {utc(told.at)}: {said.summary}", figures={**said.figures, "silent": now - told.at})
     if now - told.at > SILENT:
         text = f"backups: no primary has reported since {utc(told.at)}. Does it have the BACKUP_... variables?"
-        said = said._replace(conditions=[*said.conditions, peers.failure("no-report", text)])
+        said = said._replace(conditions=[*said.conditions, reporting.failure("no-report", text)])
     return said
 
 
 def run(own: Settings) -> None:
     if own.problem:
-        peers.tell(Report([peers.failure("variables", own.problem)], "no backups"))
+        reporting.tell(Report([reporting.failure("variables", own.problem)], "no backups"))
         print(own.problem, flush=True)
         signal.pause()
     primary: Primary | None = None
-    told: peers.Told | None = None
+    told: reporting.Told | None = None
     ownership, tester = Ownership(own), RestoreTester(own)
     threading.Thread(target=ownership.run, daemon=True).start()
     while True:
@@ -215,7 +215,8 @@ def run(own: Settings) -> None:
             ownership.follow(current is not None)
             if current and ownership.role not in (None, Role.WRITES):
                 primary = None
-                told = peers.tell_all(own, of_restore(own, of_other_store(ownership.role or Role.WAITS, ownership.error), ownership))
+                said = of_other_repository(ownership.role or Role.WAITS, ownership.error)
+                told = reporting.tell_all(own, of_restore(own, said, ownership))
                 time.sleep(CYCLE / 3 if ownership.role == Role.WAITS else CYCLE)
                 continue
             if current:
@@ -226,12 +227,12 @@ def run(own: Settings) -> None:
                     primary = Primary(own, term)
                 primary.step()
                 primary.do_chores()
-                told = peers.tell_all(own, of_restore(own, primary.report(), ownership))
+                told = reporting.tell_all(own, of_restore(own, primary.report(), ownership))
                 tester.step(told, is_primary=True)
                 primary.sleep()
                 continue
-            if told := peers.last_told(own) or told:
-                peers.tell(repeated(told, time.time()))
+            if told := reporting.last_told(own) or told:
+                reporting.tell(repeated(told, time.time()))
                 tester.step(told, is_primary=False)
         except (Failed, OSError) as error:  # PostgreSQL has just stopped
             print(error, flush=True)

@@ -18,7 +18,7 @@ import yaml
 
 from .. import contract
 from ..common import report
-from . import drops, moments, scratch, store, writer
+from . import drops, moments, repository, scratch, writer
 from .errors import Failed
 from .pgbackrest import variable
 from .settings import AS_OF, CONF, HOME, KEY_FROM, OWN, SOURCE
@@ -157,7 +157,7 @@ def read_options(options):
     if as_of := os.environ.get("RESTORE_AS_OF"):
         try:
             moment = moments.parse_as_of(as_of, time.time())
-            write(AS_OF, store.conf_as_of(SOURCE, moment))
+            write(AS_OF, repository.conf_as_of(SOURCE, moment))
             own["as-of"] = moments.exact(moment)
         except Failed as error:
             own["restore-problem"] = str(error)

@@ -5,14 +5,14 @@ from ..common.report import Report
 from ..common.text import span, utc
 from .coverage import Coverage
 from .errors import OTHER_CHANGES
-from .peers import failure
+from .reporting import failure
 
 TOO_LATE = 300  # seconds; WAL that waits for longer is a problem
 
 
 class Facts(NamedTuple):
     now: float
-    found: Coverage | None  # by the last look at the store that has worked
+    found: Coverage | None  # by the last look at the repository that has worked
     archives_every: int
     waits_since: float  # the oldest file in the queue, or now
     archive_error: str = ""

@@ -1,4 +1,4 @@
-"""What a primary does to the store: it sends again what is missing, makes backups, and deletes old ones."""
+"""What a primary does to the repository: it sends again what is missing, makes backups, and deletes old ones."""
 import re
 import tempfile
 import time
@@ -6,7 +6,7 @@ from pathlib import Path
 
 from ..common import majors
 from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history
-from . import drops, eras, origin, pgbackrest, postgres, restore_test, store, wal_queue, writer
+from . import drops, eras, origin, pgbackrest, postgres, repository, restore_test, wal_queue, writer
 from .coverage import Coverage, Local, coverage
 from .errors import OTHER_DATABASE, Failed
 from .expiry import Expiry, expiry
@@ -42,7 +42,7 @@ def back_up(own: Settings, kind: str, nice: bool = False) -> None:
             raise
         # After a backup with a date in the future, only the other kind gets a name that sorts behind it.
         expire(own)
-        other = "diff" if kind == "full" and store.backups_in(stanza)[-1].is_ahead(time.time()) else "full"
+        other = "diff" if kind == "full" and repository.backups_in(stanza)[-1].is_ahead(time.time()) else "full"
         pgbackrest.run(stanza, f"--type={other}", *options, nice=nice)
     expire(own)
 
@@ -52,7 +52,7 @@ def expire(own: Settings) -> None:
     if not claim or claim.cluster != origin.cluster() or not tested or tested.error:
         return
     stanza = pgbackrest.own_stanza()
-    going = expiry(store.read(stanza), own.retention, time.time(), max(claim.taken_at, origin.restored()[0]))
+    going = expiry(repository.read(stanza), own.retention, time.time(), max(claim.taken_at, origin.restored()[0]))
     _delete(stanza, going)
     known = writer.eras_of(claim)
     is_proved = known[-1].stanza == stanza.name and tested.passed_at > known[-1].since
@@ -68,9 +68,9 @@ def _expire_former(own: Settings, stanza: Stanza, end: float, present: Expiry) -
     """For a stanza that the cluster left at `end`. Only that of the predecessor is its past, and so loses its backups one by one."""
     if end < present.oldest:
         writer.require()
-        store.empty(stanza)
+        repository.empty(stanza)
         return
-    inventory = store.read(stanza)
+    inventory = repository.read(stanza)
     if inventory.database == origin.upgrade().predecessor and inventory.major in majors.carried():
         _delete(stanza, expiry(inventory, own.retention, time.time(), 0, present.counted))
 
@@ -82,7 +82,7 @@ def _delete(stanza: Stanza, going: Expiry) -> None:
         if backup.is_ahead(time.time()):  # its name would still count
             pgbackrest.run(stanza, "repo-rm", f"backup/{stanza.name}/backup.history/{backup.label[:4]}/{backup.label}.manifest.gz")
     writer.require()
-    store.remove(stanza, going.segments)
+    repository.remove(stanza, going.segments)
 
 
 def timeouts(size: int = 0) -> list[str]:
@@ -101,8 +101,8 @@ def _create_stanza(own: Settings, stanza: Stanza) -> None:
     So the missing files are added. That would make existing backups or WAL unreadable, so there must be none that needs them.
     """
     archive, backup = f"archive/{stanza.name}", f"backup/{stanza.name}"
-    if store.files_in(stanza, backup) <= {"backup.info.pgbackrest.tmp"}:
-        archived = store.files_in(stanza, archive)
+    if repository.files_in(stanza, backup) <= {"backup.info.pgbackrest.tmp"}:
+        archived = repository.files_in(stanza, archive)
         if archived == {"archive.info.pgbackrest.tmp"}:
             pgbackrest.run(stanza, "repo-rm", f"{archive}/{archived.pop()}")
         if "archive.info" in archived:
@@ -115,7 +115,7 @@ def _create_stanza(own: Settings, stanza: Stanza) -> None:
 
 
 def _put_new(stanza: Stanza, *files: str) -> None:
-    """Gives the store these files of a new stanza."""
+    """Gives the repository these files of a new stanza."""
     with tempfile.TemporaryDirectory() as folder:
         pgbackrest.run(stanza, "stanza-create", "--repo1-type=posix", f"--repo1-path={folder}")
         for file in files:
@@ -130,7 +130,7 @@ def _compare(own: Settings, recent: bool) -> Coverage:
         raise Failed("this node is no longer the primary")
     history = WAL / history_name(before.timeline)
     forks = parse_history(before.timeline, history.read_text()) if history.exists() else {}
-    inventory = store.read(stanza, recent=Lineage(before.timeline, forks) if recent else None)
+    inventory = repository.read(stanza, recent=Lineage(before.timeline, forks) if recent else None)
     after = postgres.current_segment(own)
     if not after or (before.timeline, stanza) != (after.timeline, pgbackrest.own_stanza()):
         raise Failed("this node is no longer the primary")

@@ -1,4 +1,4 @@
-"""The WAL that waits for the store. fluxpgd decides when the disk needs its room.
+"""The WAL that waits for the repository. fluxpgd decides when the disk needs its room.
 
 pgBackRest 2.55 has a limit of its own, which is not used. It drops WAL although the disk has room, drops history files, and tells only
 the log.
@@ -16,7 +16,7 @@ from .errors import Failed
 from .settings import DATA, HOME
 
 SPOOL = Path("/var/spool/pgbackrest/archive")
-GIVEN_UP = HOME / "backup-given-up"  # touched when a segment does not reach the store
+GIVEN_UP = HOME / "backup-given-up"  # touched when a segment does not reach the repository
 
 
 def marked(wal: Path, mark: str) -> dict[str, float]:
@@ -39,7 +39,7 @@ def make_room(wal: Path) -> None:
 
 
 def push(stanza: pgbackrest.Stanza, file: Path, holds: bool = False) -> int:
-    """Returns 0 if PostgreSQL may delete the file. With `holds` it waits, as if the store were away."""
+    """Returns 0 if PostgreSQL may delete the file. With `holds` it waits, as if the repository were away."""
     if holds:
         return 1
     # Not a pipe, because pgBackRest leaves a process behind that would hold it open. Not on the disk, which may be full.
@@ -52,7 +52,7 @@ def push(stanza: pgbackrest.Stanza, file: Path, holds: bool = False) -> int:
 
 
 def _give_up_refused(stanza: pgbackrest.Stanza, name: str) -> int:
-    """The store will never take this file. A mark beside the stored one tells each later plan not to rely on it."""
+    """The repository will never take this file. A mark beside the stored one tells each later plan not to rely on it."""
     try:
         pgbackrest.run(stanza, "repo-put", f"{pgbackrest.archive_path(pgbackrest.info(stanza))}/{name[:16]}/{name}.refused")
     except Failed as error:
@@ -87,8 +87,8 @@ def add(wal: Path, name: str) -> None:
 
 
 def last_error() -> str:
-    """Why the oldest file that waits is not in the store, as pgBackRest has written it down."""
-    with contextlib.suppress(Failed):  # a look at the store tells why the stanza is not known
+    """Why the oldest file that waits is not in the repository, as pgBackRest has written it down."""
+    with contextlib.suppress(Failed):  # a look at the repository tells why the stanza is not known
         for file in sorted(_spool().glob("*.error")):
             with contextlib.suppress(FileNotFoundError):
                 return str(pgbackrest.failure(file.read_text(errors="replace").partition("\n")[2]))

@@ -1,11 +1,11 @@
-"""Reads the store's claim, and lets only its writer pass. Everything that changes the store asks here first."""
+"""Reads the repository's claim, and lets only its writer pass. Everything that changes the repository asks here first."""
 import contextlib
 import json
 import time
 from pathlib import Path
 
 from ..common import files
-from . import eras, old_records, origin, pgbackrest, store
+from . import eras, old_records, origin, pgbackrest, repository
 from .claim import STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
 from .eras import Era
 from .errors import OTHER_DATABASE, Failed, NotWriter, Undecodable
@@ -29,7 +29,7 @@ SENTENCES = {
 
 def read_claim(conf: str = CONF) -> Claim | None:
     try:
-        said = store.read_own_file("writer", conf)
+        said = repository.read_own_file("writer", conf)
         if said is None:
             return None
         found = Claim(**{field: said[key] for field, key in KEYS.items() if key in said})
@@ -41,12 +41,12 @@ def read_claim(conf: str = CONF) -> Claim | None:
 
 
 def write_claim(claim: Claim) -> None:
-    store.write_own_file("writer", {KEYS[field]: value for field, value in claim._asdict().items()})
+    repository.write_own_file("writer", {KEYS[field]: value for field, value in claim._asdict().items()})
 
 
 def eras_of(claim: Claim | None, conf: str = CONF) -> list[Era]:
     claim = claim or Claim("")
-    return old_records.eras(claim, eras.complete(claim.eras, store.stanzas(conf)))
+    return old_records.eras(claim, eras.complete(claim.eras, repository.stanzas(conf)))
 
 
 def read_eras(conf: str = CONF) -> list[Era]:
@@ -58,7 +58,7 @@ def after_upgrade(claim: Claim) -> Claim:
 
 
 def require_related(databases: dict[str, int]) -> None:
-    """The store must be empty, or have this database, or the one from which an upgrade has made it."""
+    """The repository must be empty, or have this database, or the one from which an upgrade has made it."""
     if origin.stanza() in databases:
         is_related = databases[origin.stanza()] == origin.database()
     else:
@@ -71,7 +71,7 @@ def is_owner(claim: Claim | None) -> bool:
     claim = claim and after_upgrade(claim)
     if claim and claim.cluster == origin.cluster():
         return True
-    databases = store.databases(CONF)
+    databases = repository.databases(CONF)
     require_related(databases)
     return owns(origin.cluster(), bool(origin.read().name), claim, not databases)
 
@@ -97,7 +97,7 @@ def look(watch: Watch, conf: str = CONF) -> Watch:
     """New WAL is a sign of life, too: it arrives also if the writer fails to renew its claim."""
     claim = read_claim(conf)
     last = claim.eras[-1].stanza if claim and claim.eras else ""
-    tips = store.tips(Stanza(conf, last or eras.MAIN))
+    tips = repository.tips(Stanza(conf, last or eras.MAIN))
     return watch.after(json.dumps([claim, tips]), time.clock_gettime(time.CLOCK_BOOTTIME))
 
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from . import checks, child, habits, refusals
+from . import checks, child, refusals, session_settings
 from .errors import Failed
 from .refusals import Refusal, Uncomputed
 from .session import Session
@@ -48,7 +48,7 @@ def own_encoding(source: Session) -> str:
 
 def compute_again(target: Session, chosen: list[str]) -> list[Uncomputed]:
     """After the rows, and before the triggers. `chosen` are the tables that were asked for; without any, all were."""
-    habits.adopt(target)
+    session_settings.adopt(target)
     columns = [row for row in target.rows(GENERATED) if target.value(f"SELECT EXISTS (SELECT FROM ONLY {row[1]})")]
     if not columns:
         return []

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 import psycopg2
 
-from . import catalog, habits
+from . import catalog, session_settings
 from .session import Session
 from .text import quoted
 
@@ -118,7 +118,7 @@ def readable_functions(session: Session) -> Functions | None:
 
 
 def path_of_owner(session: Session) -> str:
-    return session.value(habits.OF_OWNER, "search_path") or "public"
+    return session.value(session_settings.OF_OWNER, "search_path") or "public"
 
 
 def of_database(session: Session) -> Pins:

@@ -28,7 +28,7 @@ from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
 from ..common.text import some
-from . import check, comparison, finish, following, incomplete, leftovers, opening, publisher, record, setback
+from . import check, comparison, failed_attempts, finish, following, incomplete, leftovers, opening, publisher, record
 from .arguments import source_address
 from .errors import first_error
 from .node import Node, open_source
@@ -90,7 +90,7 @@ def _require_primary(session: Session) -> None:
         raise Failed("Run this on the primary. `fluxpgctl status` names it")
 
 
-def _take_turn(target: Session) -> Progress:
+def _take_lock(target: Session) -> Progress:
     _require_primary(target)
     target.rows("SELECT pg_advisory_lock(hashtext(%s))", SUBSCRIPTION)
     return record.progress(target)
@@ -130,7 +130,7 @@ def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
     if not imported.slot:
         raise Failed("This import is complete: without IMPORT_FOLLOW=on, it has made nothing in the source")
     with node.session(imported.database) as target:
-        now = _take_turn(target)
+        now = _take_lock(target)
         if verb == "open" and target.value(f"SELECT true FROM pg_subscription WHERE {following.OWN}"):
             return opening.open_without_source(node, target, imported, now)
         if now.state == "following" and verb == "retry":
@@ -168,7 +168,7 @@ def cancel_copy(node: Node) -> None:
     print("The import is cancelled. The cluster stays without a database until you change IMPORT_FROM or IMPORT_FOLLOW.", flush=True)
     with open_source(source_address(node.variables["import_from"])) as origin:
         own, end = publisher.prefix(origin, node.app), time.monotonic() + COPY_ENDS_WITHIN
-        while not publisher.take_turn(origin, own) and time.monotonic() < end:  # the copy may be just about to make its slot
+        while not publisher.take_lock(origin, own) and time.monotonic() < end:  # the copy may be just about to make its slot
             leftovers.remove(origin, own)
             time.sleep(0.5)
         leftovers.remove(origin, own)
@@ -186,7 +186,7 @@ def _run(verb: str, options: set[str], url: str) -> int:
     if not imported and verb == "cancel":
         cancel_copy(node)
     elif verb == "retry" and node.variables.get("import_from") and not (node.data / "PG_VERSION").exists():
-        setback.lift(node)
+        failed_attempts.lift(node)
         print("The import is tried again. `fluxpgctl status` shows its progress.")
     elif not imported:
         is_awaited = node.variables.get("import_from") and not (node.data / "PG_VERSION").exists()

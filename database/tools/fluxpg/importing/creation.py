@@ -18,7 +18,7 @@ from ..common import report
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..contract import CREATION_REPORT
-from . import following, importing, leftovers, record, setback
+from . import failed_attempts, following, importing, leftovers, record
 from .arguments import InitdbOptions, initdb_options, source_address
 from .errors import first_error
 from .node import Node, conninfo
@@ -85,7 +85,7 @@ def import_database(server: Server, node: Node, options: InitdbOptions, reporter
 def await_person(node: Node, reporter: Reporter) -> bool:
     """Returns whether it has waited. No other node tries meanwhile."""
     waited = 0  # seconds
-    while node.variables["import_from"] and (error := setback.standing(node)):
+    while node.variables["import_from"] and (error := failed_attempts.standing(node)):
         text = f"there is no database, because IMPORT_FROM failed: {error}. Remove the cause, then run `fluxpgctl import retry`"
         reporter.said = Report([Condition("creation-failed", "", text)])
         if not waited:
@@ -117,8 +117,8 @@ def main(arguments: list[str]) -> int:
         return 0
     except (Failed, OSError, ValueError, psycopg2.Error) as error:
         shutil.rmtree(server.data, ignore_errors=True)
-        if isinstance(error, setback.Setback) and not node.copy_is_cancelled():
-            setback.count(node, str(error))
+        if isinstance(error, failed_attempts.Setback) and not node.copy_is_cancelled():
+            failed_attempts.count(node, str(error))
             if await_person(node, reporter):
                 return 1
         text = f"there is no database yet, because {variable} failed and is tried again: {first_error(str(error), 800)}"

@@ -21,7 +21,7 @@ from .incomplete import Missing
 from .node import open_source
 from .roles import Roles
 from .server import Server
-from .setback import Setback
+from .failed_attempts import Setback
 from .tables import Pair
 from .transfer import Transfer
 

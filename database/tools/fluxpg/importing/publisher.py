@@ -87,13 +87,13 @@ def release_keyless(source: Session, name: str) -> list[str]:
             if not source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {name} DROP TABLE ONLY {table}")]
 
 
-def take_turn(source: Session, own: str) -> bool:
+def take_lock(source: Session, own: str) -> bool:
     """An attempt to copy holds this lock to its end."""
     return bool(source.value("SELECT pg_try_advisory_lock(hashtextextended(%s, 0))", own))
 
 
 def require_alone(source: Session, own: str) -> None:
-    if not take_turn(source, own) or source.value(f"SELECT active {SLOTS} AND active", own):
+    if not take_lock(source, own) or source.value(f"SELECT active {SLOTS} AND active", own):
         raise Failed("another cluster with this APP_NAME replicates from the source")
 
 

@@ -3,7 +3,7 @@ import shutil
 import time
 from collections.abc import Callable
 
-from ..common import habits, owners, partitions
+from ..common import owners, partitions, session_settings
 from ..common.errors import Failed
 from ..common.host import spare_room
 from ..common.loading import Loader, Side
@@ -33,7 +33,7 @@ class Transfer:
         user, database = target.rows("SELECT current_user, current_database()")[0]
         there = Side([*schema.DUMP, *partitions.dump_options(origin, []), *self.options], {"PGPASSWORD": address.password})
         here = Side([*schema.LEFT_OUT, f"--dbname=port={PORT}"], {"PGHOST": str(server.folder), "PGUSER": user, "PGDATABASE": database})
-        here = here.with_settings(owners.OPTION, habits.as_options(origin, target))
+        here = here.with_settings(owners.OPTION, session_settings.as_options(origin, target))
         self.loader = Loader(server.programs, server.folder / "schema", there, here, self._watch, lambda log: Failed(restore_error(log)),
                              lambda: roles.lent_power(target))
         self.size, self.measure_at, self.tell_at = 0, 0.0, 0.0

@@ -1,7 +1,7 @@
 """What pg_upgrade leaves to do in the new server: extensions, some indexes, and statistics."""
 from typing import NamedTuple
 
-from ..common import habits, owners, pinning
+from ..common import owners, pinning, session_settings
 from ..common.errors import Failed
 from ..common.loading import analyze
 from ..common.session import Session
@@ -53,7 +53,7 @@ def finish(server: Server, major: int, before: Before) -> None:
             for index in indexes.stale(session):
                 _rebuild(session, database, index, writers)
             if not before.keeps_statistics:
-                habits.adopt(session)
+                session_settings.adopt(session)
                 analyze(session)
     # Statistics on an expression can fail on a single row. They did so before, too, so that is no reason to go back.
     words = ["vacuumdb", *server.arguments(), "--all", "--analyze-only", "--missing-stats-only", programs.jobs()]

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import psycopg2
 
-from ..common import habits, pinning
+from ..common import pinning, session_settings
 from ..common.session import Session
 from .indexes import Index
 
@@ -34,7 +34,7 @@ class Writers:
 
     def __init__(self, session: Session) -> None:
         self.session = session
-        self.usual_settings = habits.of_owner(session)
+        self.usual_settings = session_settings.of_owner(session)
         self.usual_path = pinning.path_of_owner(session)
         self.functions: pinning.Functions | None = None
         with contextlib.suppress(psycopg2.DataError, UnicodeError):  # in SQL_ASCII, a function may be no text
@@ -48,10 +48,10 @@ class Writers:
     def _login(self, oid: int, role: str) -> tuple[dict[str, str], str]:
         """Its settings and its search path."""
         if oid not in self._logins:
-            path = self.session.pairs(habits.OF_ROLE, oid, ["search_path"])["search_path"]
+            path = self.session.pairs(session_settings.OF_ROLE, oid, ["search_path"])["search_path"]
             if self.session.value("SELECT to_regnamespace(%s)", self.session.identifier(role)):
                 path = path.replace('"$user"', self.session.identifier(role))
-            self._logins[oid] = habits.of_role(self.session, oid), path
+            self._logins[oid] = session_settings.of_role(self.session, oid), path
         return self._logins[oid]
 
     def of(self, index: Index) -> list[Writer]:

@@ -17,8 +17,8 @@ from .. import scratch
 from ..errors import Failed, NoRoom
 from ..extract import Choice, Progress, Table, Request
 from ..settings import HOME, Settings
-from . import contents, copies, shelf, verifying
-from .reviving import Reviving, Unloadable
+from . import contents, copies, on_disk, verifying
+from .scratch_load import ScratchLoad, Unloadable
 
 NONE_YET = "There is no dump yet. The first begins within 15 minutes of PostgreSQL's start, or with `fluxpgctl backup now --dumps`"
 
@@ -26,7 +26,7 @@ NONE_YET = "There is no dump yet. The first begins within 15 minutes of PostgreS
 def with_other_way(text: str, verb: str) -> str:
     """Adds to the answer of a command that has turned to the repository. Dumps are on whenever that one is of no use."""
     works_with_dumps = verb in ("now", "list", "extract", "check")
-    if not works_with_dumps or not (shelf.permit().is_on or shelf.sizes()):
+    if not works_with_dumps or not (on_disk.policy().is_on or on_disk.sizes()):
         return text
     advice = f"For the nightly dumps on the nodes, run `fluxpgctl backup {verb}` with --dumps."
     return f"{text.rstrip('.')}. {advice}" if text else advice
@@ -77,7 +77,7 @@ def _unpack(its: list[copies.Copy], folder: Path, beat: Callable[[], None]) -> c
             copies.require_intact(path)
         except copies.Unreadable:
             if not copy.login:  # fluxpgd then verifies it at once
-                verifying.file_of_note(shelf.file_of(copy.time)).unlink(missing_ok=True)
+                verifying.file_of_note(on_disk.file_of(copy.time)).unlink(missing_ok=True)
             raise
 
     path = folder / "dump.zip"
@@ -90,7 +90,8 @@ def _unpack(its: list[copies.Copy], folder: Path, beat: Callable[[], None]) -> c
 
 
 @contextlib.contextmanager
-def _unpacked(own: Settings, its: list[copies.Copy], parent: Path, progress: Progress) -> Iterator[tuple[dict[str, Reviving], list[str]]]:
+def _unpacked(own: Settings, its: list[copies.Copy], parent: Path,
+              progress: Progress) -> Iterator[tuple[dict[str, ScratchLoad], list[str]]]:
     """The databases by their names, and a sentence for each one that the dump lacks."""
     progress.say(f"Reading the dump of {utc(its[0].time)} into a scratch folder in {parent}")
     progress.doing = lambda: "reading the dump"
@@ -102,16 +103,16 @@ def _unpacked(own: Settings, its: list[copies.Copy], parent: Path, progress: Pro
         if not major:
             raise Failed(f"that dump needs PostgreSQL {found.major}, which this image lacks")
         progress.doing = lambda: "loading the dump into a scratch server"
-        yield {each.name: Reviving(major, folder, each, beat) for each in found.databases}, found.gaps()
+        yield {each.name: ScratchLoad(major, folder, each, beat) for each in found.databases}, found.gaps()
 
 
-def _print_archive(dump: Reviving, choice: Choice, progress: Progress) -> None:
+def _print_archive(dump: ScratchLoad, choice: Choice, progress: Progress) -> None:
     progress.doing = lambda: "writing the dump"
     for only in [[f"--schema={table.schema}", f"--table={table.name}"] for table in choice.chosen] or [[]]:
         backups.print_output([f"{dump.programs}/pg_restore", "--file=-", *only, str(dump.folder / dump.database.file)], {}, progress)
 
 
-def _load_and_write(own: Settings, request: Request, dump: Reviving, choice: Choice, progress: Progress) -> list[Defect]:
+def _load_and_write(own: Settings, request: Request, dump: ScratchLoad, choice: Choice, progress: Progress) -> list[Defect]:
     scratch.require_room_for(own, request.parent, 0 if request.typed else dump.database.size)
     try:
         with dump.opened(own, choice.quoted()) as server:
@@ -151,8 +152,8 @@ def verify(_: Settings, times: list[int]) -> None:
     if not times:
         raise Failed("this node has no dump: see `fluxpgctl backup list --dumps`")
     os.nice(contract.PRIORITY_OF_CLIENTS)
-    with shelf.turn():
-        damaged = [utc(each) for each in times if shelf.verify(each).is_damaged]
+    with on_disk.lock():
+        damaged = [utc(each) for each in times if on_disk.verify(each).is_damaged]
     if damaged:
         raise Failed(f"the dump of {some(damaged)} is damaged on this node. It is replaced if another node has a good copy")
     print(f"The checksums of {counted(len(times), 'dump')} on this node are right.")
@@ -181,9 +182,9 @@ def check_restore(own: Settings) -> None:
                 (others if each.table is None else flaws).append(f"In {printable(name)}: {each.sentence()}")
             others += [f"In {printable(name)}: {each.sentence()}" for each in dump.uncomputed]
             shutil.rmtree(dump.folder / "data", ignore_errors=True)  # initdb removes it if it fails
-    with shelf.turn(), contextlib.suppress(FileNotFoundError):  # another node's copy may have served
-        note = shelf.verify(its[0].time)._replace(flaw=" ".join(flaws), loaded_at=0 if others else int(time.time()))
-        verifying.write(shelf.file_of(its[0].time), note)
+    with on_disk.lock(), contextlib.suppress(FileNotFoundError):  # another node's copy may have served
+        note = on_disk.verify(its[0].time)._replace(flaw=" ".join(flaws), loaded_at=0 if others else int(time.time()))
+        verifying.write(on_disk.file_of(its[0].time), note)
     if flaws or others:
         raise Failed("\n".join([f"the dump of {utc(its[0].time)} does not load whole:", *flaws, *others]))
     print(f"The dump of {utc(its[0].time)} was loaded in {span(time.monotonic() - progress.begun)}: {counted(len(dumps), 'database')}.")

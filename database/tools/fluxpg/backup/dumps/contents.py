@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
-from ...common import catalog, fields, habits, owners, pinning
+from ...common import catalog, fields, owners, pinning, session_settings
 from ...common.session import Session
 from ...common.text import printable, some
 from .. import old_records
@@ -69,7 +69,7 @@ def describe(session: Session, name: str, file: str) -> Database:
     """Reads only catalogs, so it waits for no lock of the application."""
     return Database(name, file,
                     size=session.value("SELECT pg_database_size(current_database())"),
-                    settings=session.pairs(habits.DEFAULTS, SETTINGS + habits.NAMES),
+                    settings=session.pairs(session_settings.DEFAULTS, SETTINGS + session_settings.NAMES),
                     roles=_if_readable(session, lambda: session.column("SELECT rolname FROM pg_roles")),
                     tables=_if_readable(session, lambda: session.column(TABLES)),
                     numbers=dict(_if_readable(session, lambda: session.rows(NUMBERS))),

@@ -18,7 +18,7 @@ from ...common.text import amount, printable, utc
 from .. import postgres
 from ..errors import Failed
 from ..settings import Settings
-from . import shelf, verifying
+from . import on_disk, verifying
 from .verifying import Note
 
 Result = TypeVar("Result")
@@ -44,13 +44,13 @@ class Copy(NamedTuple):
     def pieces(self) -> Iterator[bytes]:
         try:
             yield from self._fetched(self.login) if self.login else self._read()
-        except (psycopg2.Error, OSError, shelf.OutOfRoom) as error:
+        except (psycopg2.Error, OSError, on_disk.OutOfRoom) as error:
             raise Unreadable(str(error).partition("\n")[0]) from None
 
     def _read(self) -> Iterator[bytes]:
-        with open(shelf.file_of(self.time), "rb") as file:
+        with open(on_disk.file_of(self.time), "rb") as file:
             while piece := file.read(PIECE):
-                shelf.require_present(file)
+                on_disk.require_present(file)
                 yield piece
 
     def _fetched(self, login: dict[str, Any]) -> Iterator[bytes]:
@@ -72,7 +72,7 @@ def _of_peer(node: str, member: str, login: dict[str, Any]) -> list[Copy] | None
         login = {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login}
         with Session(**login) as session:
             return [Copy(time, size, node, login, verifying.parse(bytes(note or b"")))
-                    for time, size, note in session.rows(FILES, shelf.NAME)]
+                    for time, size, note in session.rows(FILES, on_disk.NAME)]
     return None
 
 
@@ -80,7 +80,8 @@ def survey() -> Survey:
     """This node's dumps are found without etcd and without PostgreSQL."""
     patroni = cluster.patroni()
     own = patroni.get("name", "this node")
-    found = Survey({time: [Copy(time, size, own, None, verifying.read(shelf.file_of(time)))] for time, size in shelf.sizes().items()}, [])
+    here = {time: [Copy(time, size, own, None, verifying.read(on_disk.file_of(time)))] for time, size in on_disk.sizes().items()}
+    found = Survey(here, [])
     members = cluster.below(f"/service/{patroni.get('scope')}/members/")
     if members is None:
         return found._replace(silent=["etcd"])
@@ -116,24 +117,24 @@ def fetch(own: Settings, time: int) -> None:
     """Ends when this node's server does, because pg_rewind may then delete the folder."""
     def take(copy: Copy) -> Copy:
         # Without the room for both, the other node's last verification must do.
-        if copy.size > shelf.free_room():
-            shelf.make_way(copy.size, time, copy.note.is_bad())
-            shelf.remove(time)
-        with postgres.live(own).session() as session, shelf.unfinished(time) as out:
+        if copy.size > on_disk.free_room():
+            on_disk.make_way(copy.size, time, copy.note.is_bad())
+            on_disk.remove(time)
+        with postgres.live(own).session() as session, on_disk.unfinished(time) as out:
             for piece in copy.pieces():
                 session.rows("SELECT")
                 out.write(piece)
             if not out.is_stored:
-                raise shelf.OutOfRoom("the disk has filled meanwhile")
+                raise on_disk.OutOfRoom("the disk has filled meanwhile")
             out.flush()
             note = require_intact(Path(out.file.name))
             note = note._replace(flaw=note.flaw or copy.note.flaw)
-            shelf.make_way(copy.size, time, note.is_bad())
+            on_disk.make_way(copy.size, time, note.is_bad())
             out.keep_as(time, note)
         return copy
 
     os.nice(contract.PRIORITY_OF_CLIENTS)
-    with shelf.turn():
+    with on_disk.lock():
         copies = [copy for copy in survey().copies.get(time, ()) if copy.login and not copy.note.is_damaged]
         if not copies:
             raise Failed("no node that has it answers")

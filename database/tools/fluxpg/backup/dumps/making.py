@@ -19,7 +19,7 @@ from ...common.text import amount, counted, one_line, span, utc
 from .. import postgres
 from ..errors import Failed
 from ..settings import Settings
-from . import contents, copies, conflicts, shelf
+from . import conflicts, contents, copies, on_disk
 
 RESTS = (2, 10, 30, 60)  # seconds between the attempts for one database
 # Afterwards a standby lets its replay wait, as for any long read. Otherwise a frequent TRUNCATE would prevent every dump.
@@ -35,7 +35,7 @@ OPTIONS = ["--format=custom", "--compress=zstd:3", "--no-unlogged-table-data", "
 
 
 class _Making:
-    def __init__(self, live: postgres.Server, watch: conflicts.Watch, out: shelf.Unfinished) -> None:
+    def __init__(self, live: postgres.Server, watch: conflicts.Watch, out: on_disk.Unfinished) -> None:
         self.live = live
         self.watch = watch
         self.out = out
@@ -53,7 +53,7 @@ class _Making:
             is_first = True
             while True:
                 self.watch.beat()
-                shelf.require_present(self.out.file)
+                on_disk.require_present(self.out.file)
                 if not select.select([dump.process.stdout], [], [], conflicts.LOOK_EVERY)[0]:
                     continue
                 if not (data := os.read(dump.process.stdout.fileno(), 1 << 20)):
@@ -104,7 +104,7 @@ class _Making:
             self.watch.backlog = 0 if self.watch.role == "primary" or attempt < POLITE_ATTEMPTS else MOST_BACKLOG
             try:
                 return self._attempt(name, file, is_last=attempt == len(RESTS))
-            except (conflicts.Interrupted, shelf.OutOfRoom):
+            except (conflicts.Interrupted, on_disk.OutOfRoom):
                 raise
             except Failed as error:
                 reason = str(error)
@@ -154,26 +154,26 @@ def _catch_up(watch: conflicts.Watch) -> None:
 def _write(live: postgres.Server, watch: conflicts.Watch) -> tuple[int, int, contents.Contents]:
     """Returns its time and its size, too. On a tight disk, the first run only proves that older dumps do not go in vain."""
     for _ in range(RUNS):
-        with shelf.unfinished() as out:
+        with on_disk.unfinished() as out:
             making = _Making(live, watch, out)
             made = making.write()
             size = out.tell()
             note = copies.require_intact(Path(out.file.name)) if out.is_stored else None
-            shelf.make_way(size, math.inf, is_bad=bool(made.flaws()))
+            on_disk.make_way(size, math.inf, is_bad=bool(made.flaws()))
             if note:
                 # So the dump has nothing that is later than its time, and all that follows this command is later.
                 moment = math.ceil(making.last_snapshot)
                 time.sleep(min(max(moment - time.time(), 0), 1))
                 out.keep_as(moment, note)
                 return moment, size, made
-    raise shelf.OutOfRoom("the dump does not fit, because it grows faster than older ones make way")
+    raise on_disk.OutOfRoom("the dump does not fit, because it grows faster than older ones make way")
 
 
 def make(own: Settings) -> None:
-    if not shelf.permit().is_on:
+    if not on_disk.policy().is_on:
         raise Failed("nightly dumps are off on this node: set DUMPS=on")
     live = postgres.live(own)
-    with shelf.turn(), live.session() as session:
+    with on_disk.lock(), live.session() as session:
         begun = time.monotonic()
         watch = conflicts.Watch(session)
         if watch.role != "primary":

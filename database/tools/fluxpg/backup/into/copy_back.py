@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg2
 from psycopg2.errorcodes import FOREIGN_KEY_VIOLATION
 
-from ...common import habits, owners, partitions
+from ...common import owners, partitions, session_settings
 from ...common.session import Session
 from ...common.text import counted, one_line, printable, some
 from .. import postgres
@@ -173,7 +173,7 @@ class Copy:
         for switch in left_out:
             self.target.rows(switch.off)
         self.target.rows("SET LOCAL search_path = pg_catalog, pg_temp")
-        habits.adopt(self.target)  # generated columns and indexes must get the values that the application would give them
+        session_settings.adopt(self.target)  # generated columns and indexes must get the values that the application would give them
         self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
         for table in tables:
             table.insert(self.target)

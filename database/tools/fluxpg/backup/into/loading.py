@@ -10,7 +10,7 @@ from typing import TypeVar
 
 import psycopg2
 
-from ...common import catalog, habits, majors, owners, partitions, pinning
+from ...common import catalog, majors, owners, partitions, pinning, session_settings
 from ...common import temporary as folders
 from ...common.loading import FAMILY, Loader, Side, analyze, compute_again, own_encoding
 from ...common.refusals import Refusal, Uncomputed
@@ -119,7 +119,7 @@ class Loading:
             loader.database(self._side("postgres"))
             with self._session(self.live, self.temporary) as target:
                 owners.protect(target)
-                side = loader.target.with_settings(owners.OPTION, habits.as_options(source, target))
+                side = loader.target.with_settings(owners.OPTION, session_settings.as_options(source, target))
                 remarks += self._load(loader._replace(target=side), source, target, tables)
                 remarks.append(self._compare(source, target))
         return remarks

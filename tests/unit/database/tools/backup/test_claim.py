@@ -43,8 +43,8 @@ def test_stored_claim_keeps_the_keys_of_the_releases(monkeypatch):
     stored = {"cluster": "1-x", "at": 9, "stuck_since": 0, "taken_at": 5, "lent_by": "1", "used": ["noon"], "began": {"noon": 22},
               "eras": ()}
     written = {}
-    monkeypatch.setattr(writer.store, "read_own_file", lambda *_: {**stored, "tips": {"01": "0105"}})
-    monkeypatch.setattr(writer.store, "write_own_file", lambda _, value: written.update(value))
+    monkeypatch.setattr(writer.repository, "read_own_file", lambda *_: {**stored, "tips": {"01": "0105"}})
+    monkeypatch.setattr(writer.repository, "write_own_file", lambda _, value: written.update(value))
     found = writer.read_claim()
     assert (found.returns_to, found.restore_points, found.first_timelines) == ("1", ("noon",), {"noon": 22})
     writer.write_claim(found)

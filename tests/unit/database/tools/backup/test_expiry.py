@@ -125,7 +125,7 @@ def test_promised_moments_stay_restorable():
 @pytest.mark.parametrize("guard, without", [
     (" or now - restored_at < AFTER_RESTORE", ""),
     (" and not backup.damaged_pages and", " and"),
-    ("starts(store, backup, store.lineages[latest.timeline])", "True"),
+    ("starts(inventory, backup, inventory.lineages[latest.timeline])", "True"),
     ("if any(backup.label in other.needs for other in kept)", "if False"),
     ("if not all(_serves(", "if False and all(_serves("),
 ])

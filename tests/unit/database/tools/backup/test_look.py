@@ -3,7 +3,7 @@ import json
 
 import pytest
 
-from fluxpg.backup import reach
+from fluxpg.backup import restorable
 from fluxpg.backup.claim import Claim
 from fluxpg.backup.inventory import Inventory
 from fluxpg.common.wal import CopyEnd, last_commit_in
@@ -16,21 +16,21 @@ def look(monkeypatch, tmp_path, capsys):
     """Looks after so many seconds, when that node has renewed the claim at that time. This node is n1."""
     def run(seconds, by, at, is_first=False):
         clock[0] += seconds
-        monkeypatch.setattr(reach.writer, "read_claim", lambda _="": Claim("7", at, by=by))
-        reach.look(None, is_first)
+        monkeypatch.setattr(restorable.writer, "read_claim", lambda _="": Claim("7", at, by=by))
+        restorable.look(None, is_first)
         return json.loads(capsys.readouterr().out)
 
     clock = [0]
     (tmp_path / "PG_VERSION").touch()
-    monkeypatch.setattr(reach, "DATA", tmp_path)
-    monkeypatch.setattr(reach, "END", tmp_path / "end")
-    monkeypatch.setattr(reach, "find", lambda *_: reach.Source(None, Inventory(database=7), None))
-    monkeypatch.setattr(reach, "_begin_to_read_end", lambda: reach.read_end(None))
-    monkeypatch.setattr(reach.cluster, "patroni", lambda: {"name": "n1"})
-    monkeypatch.setattr(reach.writer, "WATCH_BEFORE_RESTORE", tmp_path / "watch")
-    monkeypatch.setattr(reach.writer.time, "clock_gettime", lambda _: clock[0])
+    monkeypatch.setattr(restorable, "DATA", tmp_path)
+    monkeypatch.setattr(restorable, "END", tmp_path / "end")
+    monkeypatch.setattr(restorable, "find", lambda *_: restorable.Source(None, Inventory(database=7), None))
+    monkeypatch.setattr(restorable, "_begin_to_read_end", lambda: restorable.read_end(None))
+    monkeypatch.setattr(restorable.cluster, "patroni", lambda: {"name": "n1"})
+    monkeypatch.setattr(restorable.writer, "WATCH_BEFORE_RESTORE", tmp_path / "watch")
+    monkeypatch.setattr(restorable.writer.time, "clock_gettime", lambda _: clock[0])
     for name, result in (("stanzas", ["main"]), ("backups_in", [1]), ("tips", {}), ("end_of", END)):
-        monkeypatch.setattr(reach.store, name, lambda *_, result=result: result)
+        monkeypatch.setattr(restorable.repository, name, lambda *_, result=result: result)
     return run
 
 
@@ -55,7 +55,7 @@ def test_end_is_told_for_the_state_that_was_read(look):
 
 
 def test_slow_reading_of_the_end_holds_no_look_up(look, monkeypatch):
-    monkeypatch.setattr(reach, "_begin_to_read_end", lambda: None)
+    monkeypatch.setattr(restorable, "_begin_to_read_end", lambda: None)
     said = [look(40, "n2", 1) for _ in range(3)][-1]
     assert said["claim_lasts"] <= 0 and "end" not in said
 

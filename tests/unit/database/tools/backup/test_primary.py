@@ -4,7 +4,7 @@ import pathlib
 
 import pytest
 
-from fluxpg.backup import outside, peers, service, status, upkeep
+from fluxpg.backup import activation, reporting, service, status, upkeep
 from fluxpg.backup.coverage import Coverage, Local, coverage
 from fluxpg.backup.errors import Busy, Failed
 from fluxpg.backup.settings import Settings
@@ -71,7 +71,7 @@ def test_status_claims_only_what_holds(change, claim, problems):
 
 
 def test_a_standby_dates_an_old_report():
-    told = peers.Told("a", 0, Report(summary="well"))
+    told = reporting.Told("a", 0, Report(summary="well"))
     assert service.repeated(told, 20) == told.report
     assert service.repeated(told, 100) == Report(summary="as of 1970-01-01 00:00:00 UTC: well", figures={"silent": 100})
     assert [condition.subject for condition in service.repeated(told, 1000).conditions] == ["no-report"]
@@ -79,21 +79,21 @@ def test_a_standby_dates_an_old_report():
 
 def test_nodes_share_the_report_through_etcd(monkeypatch):
     etcd = {}
-    monkeypatch.setattr(peers, "tell", lambda _: None)
-    monkeypatch.setattr(peers.cluster, "patroni", lambda: {"name": "a"})
-    monkeypatch.setattr(peers.cluster, "put", etcd.__setitem__)
-    monkeypatch.setattr(peers.cluster, "get", etcd.get)
-    said = Report([peers.failure("gap", "a gap"), outside.BESIDE], "well", figures={"newest": 7})
-    told = peers.tell_all(OWN, said)
-    assert peers.last_told(OWN) == peers.Told("a", told.at, said)
+    monkeypatch.setattr(reporting, "tell", lambda _: None)
+    monkeypatch.setattr(reporting.cluster, "patroni", lambda: {"name": "a"})
+    monkeypatch.setattr(reporting.cluster, "put", etcd.__setitem__)
+    monkeypatch.setattr(reporting.cluster, "get", etcd.get)
+    said = Report([reporting.failure("gap", "a gap"), activation.BESIDE], "well", figures={"newest": 7})
+    told = reporting.tell_all(OWN, said)
+    assert reporting.last_told(OWN) == reporting.Told("a", told.at, said)
     assert "conditions" in json.loads(etcd["/fluxpg/shop/backups"]), "0.6.0 reads no value without it"
 
 
 @pytest.mark.parametrize("sample", sorted(SAMPLES.glob("*/etcd/healthy.json")), ids=lambda sample: sample.parts[-3])
 def test_report_that_a_release_has_left_in_etcd_opens(monkeypatch, sample):
     etcd = json.loads(sample.read_text())
-    monkeypatch.setattr(peers.cluster, "get", etcd.get)
-    told = peers.last_told(OWN)
+    monkeypatch.setattr(reporting.cluster, "get", etcd.get)
+    told = reporting.last_told(OWN)
     assert (told is not None and told.node.startswith("node-")) == ("/fluxpg/shop/backups" in etcd)
 
 

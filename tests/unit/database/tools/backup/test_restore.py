@@ -16,10 +16,10 @@ OWN = Settings("second", "", restore=TIME, restore_from="shop", target=TIME)
 
 @pytest.mark.parametrize("used, goes_on", [("shop", True), ("shop/", True), ("shop/old", False)])
 def test_time_that_an_older_release_has_used_is_not_restored_again(monkeypatch, used, goes_on):
-    monkeypatch.setattr(restore.writer.store, "read_own_file", lambda *_: {"cluster": "1", "used": [f"{TIME} {used}"]})
-    monkeypatch.setattr(restore.store, "path", lambda conf: conf)
-    monkeypatch.setattr(restore.store, "backups_in", lambda _: [SimpleNamespace(timeline=12)])
-    monkeypatch.setattr(restore.store, "stanzas", lambda _: ["main"])
+    monkeypatch.setattr(restore.writer.repository, "read_own_file", lambda *_: {"cluster": "1", "used": [f"{TIME} {used}"]})
+    monkeypatch.setattr(restore.repository, "path", lambda conf: conf)
+    monkeypatch.setattr(restore.repository, "backups_in", lambda _: [SimpleNamespace(timeline=12)])
+    monkeypatch.setattr(restore.repository, "stanzas", lambda _: ["main"])
     conf, moment, _ = restore._choose(OWN)
     assert (conf, moment == LATEST) == (CONF if goes_on else SOURCE, goes_on)
 
@@ -30,11 +30,11 @@ def test_time_that_an_older_release_has_used_is_not_restored_again(monkeypatch, 
 def test_second_app_that_has_outlived_the_first_keeps_its_own_state(monkeypatch, own_at, source_at, has_backups, wanted):
     renewed = {CONF: own_at, SOURCE: source_at}
     monkeypatch.setattr(restore.writer, "read_claim", lambda conf: renewed[conf] and Claim("1", renewed[conf]))
-    monkeypatch.setattr(restore.store, "path", lambda conf: conf)
-    monkeypatch.setattr(restore.store, "backups_in", lambda _: ["a backup"] * has_backups)
-    monkeypatch.setattr(restore.store, "stanzas", lambda _: ["main"])
+    monkeypatch.setattr(restore.repository, "path", lambda conf: conf)
+    monkeypatch.setattr(restore.repository, "backups_in", lambda _: ["a backup"] * has_backups)
+    monkeypatch.setattr(restore.repository, "stanzas", lambda _: ["main"])
     for databases, read in (({"main": 7001}, wanted), ({}, SOURCE)):  # an empty path says nothing about the first app
-        monkeypatch.setattr(restore.store, "databases", lambda _, found=databases: found)
+        monkeypatch.setattr(restore.repository, "databases", lambda _, found=databases: found)
         assert restore._choose(OWN._replace(restore="latest", target=""))[:2] == (read, LATEST)
 
 
@@ -47,5 +47,5 @@ def test_only_a_possible_drill_holds_alerts_back(wish, seen, age, is_held_back):
 
 def test_cluster_with_a_database_is_not_told_to_correct_its_time():
     own = OWN._replace(restore_problem="RESTORE is not allowed")
-    problem, = service.of_restore(own, Report([], ""), SimpleNamespace(outside=lambda: None)).conditions
+    problem, = service.of_restore(own, Report([], ""), SimpleNamespace(why_inactive=lambda: None)).conditions
     assert "remove RESTORE and RESTORE_FROM" in problem.text

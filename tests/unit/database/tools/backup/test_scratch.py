@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from fluxpg.backup import patience, restore_test, scratch
+from fluxpg.backup import restore_test, retries, scratch
 from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import BadBackup, Failed, NoRoom
 from fluxpg.backup.pgbackrest import Stanza
@@ -77,10 +77,10 @@ def test_files_are_not_counted_at_each_beat(disk, monkeypatch):
 def run(monkeypatch, restore, read=lambda _: None, latest=MAIN):
     """Returns what the weekly test does after this restore."""
     done = []
-    monkeypatch.setattr(Recovery, "run", lambda recovery, *_, **__: patience.persist("", lambda: restore(recovery)))
-    monkeypatch.setattr(patience, "_answers", lambda _: done.append("tries again") or True)
+    monkeypatch.setattr(Recovery, "run", lambda recovery, *_, **__: retries.persist("", lambda: restore(recovery)))
+    monkeypatch.setattr(retries, "_answers", lambda _: done.append("tries again") or True)
     monkeypatch.setattr(restore_test.host, "yield_to_clients", lambda: None)
-    monkeypatch.setattr(restore_test.reach, "find", lambda *_: (Stanza(""), SimpleNamespace(database="1"), WAY))
+    monkeypatch.setattr(restore_test.restorable, "find", lambda *_: (Stanza(""), SimpleNamespace(database="1"), WAY))
     monkeypatch.setattr(restore_test.origin, "database", lambda: "1")
     monkeypatch.setattr(restore_test, "read", read)
     monkeypatch.setattr(restore_test.writer, "read_eras", lambda: [Era(0, latest)])

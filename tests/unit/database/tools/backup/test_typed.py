@@ -4,7 +4,7 @@ import zoneinfo
 
 import pytest
 
-from fluxpg.backup import drops, extract, kept_settings, moments, restore_test, reach
+from fluxpg.backup import drops, extract, kept_settings, moments, restorable, restore_test
 from fluxpg.backup.claim import Claim
 from fluxpg.backup.errors import Failed
 
@@ -109,4 +109,4 @@ def test_proof_is_due(last, newest, is_due):
 @pytest.mark.parametrize("claim, may_lack", [(None, False), (Claim("1", 1000), False), (Claim("1", 970), False), (Claim("1", 900), True),
                                              (Claim("1", 2000, stuck_since=990), True), (Claim("1", 2000, stuck_since=1500), False)])
 def test_store_that_is_behind(claim, may_lack):
-    assert reach.may_lack(claim, 1000) == may_lack
+    assert restorable.may_lack(claim, 1000) == may_lack

@@ -8,7 +8,7 @@ import pytest
 
 import notation
 from fluxpg import contract
-from fluxpg.backup import claim, drops, listing, notes, origin, postgres, restore_test, reach, store, ownership, upkeep, writer
+from fluxpg.backup import claim, drops, listing, notes, origin, ownership, postgres, repository, restorable, restore_test, upkeep, writer
 from fluxpg.backup.claim import Claim, Role, Watch
 from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import Busy, Failed
@@ -71,11 +71,11 @@ def world(tmp_path, monkeypatch):
             (origin, "DATA", tmp_path), (writer, "ROLE", tmp_path / "role"), (writer, "WATCH", tmp_path / "watch"),
             (ownership, "WAL", tmp_path), (notes, "read", lambda _: {}), (majors, "carried", lambda: made.carried),
             (postgres, "current_segment", lambda _: notation.segments("22:9")[0]),
-            (store, "read_own_file", lambda name, _: json.loads(made.files.get(name, "null"))),
-            (store, "write_own_file", lambda name, value: made.files.update({name: json.dumps(value)})),
-            (store, "read", made.read), (store, "backups_in", lambda which: made.read(which).backups),
-            (store, "stanzas", lambda _: list(made.stanzas)), (store, "tips", lambda _: {}),
-            (store, "databases", lambda _: {name: each.database for name, each in made.stanzas.items()})]:
+            (repository, "read_own_file", lambda name, _: json.loads(made.files.get(name, "null"))),
+            (repository, "write_own_file", lambda name, value: made.files.update({name: json.dumps(value)})),
+            (repository, "read", made.read), (repository, "backups_in", lambda which: made.read(which).backups),
+            (repository, "stanzas", lambda _: list(made.stanzas)), (repository, "tips", lambda _: {}),
+            (repository, "databases", lambda _: {name: each.database for name, each in made.stanzas.items()})]:
         monkeypatch.setattr(module, name, value)
     made.runs(17)
     assert step() == Role.WRITES
@@ -83,7 +83,7 @@ def world(tmp_path, monkeypatch):
 
 
 def found(moment):
-    return reach.find(OWN, CONF, moment).stanza.name
+    return restorable.find(OWN, CONF, moment).stanza.name
 
 
 def test_upgraded_writer_goes_on_without_a_takeover(world):
@@ -149,12 +149,12 @@ def test_latest_is_refused_until_the_new_major_has_a_backup(world):
     world.upgrade(backups="")
     with pytest.raises(Failed, match="lacks all later writes$"):
         found(LATEST)
-    assert "RESTORE=latest fails" in listing.of_store(UPGRADED, world.stanzas, [17, 18])[-1]
+    assert "RESTORE=latest fails" in listing.of_repository(UPGRADED, world.stanzas, [17, 18])[-1]
 
 
 def test_latest_is_refused_while_the_outcome_of_an_upgrade_is_unknown(world, monkeypatch):
     last_commit = time.time() + 15
-    monkeypatch.setattr(store, "last_commit", lambda _: last_commit)
+    monkeypatch.setattr(repository, "last_commit", lambda _: last_commit)
     (world.data / contract.UPGRADE_WORK).mkdir(parents=True)
     assert step() == Role.WRITES
     with pytest.raises(Failed, match="major version"):
@@ -171,7 +171,7 @@ def test_image_says_which_major_it_lacks(world):
     with pytest.raises(Failed, match="needs PostgreSQL 18"):
         found(LATEST)
     assert found(900) == MAIN
-    assert "lacks PostgreSQL 18" in listing.of_store(UPGRADED, world.stanzas, [17])[-1]
+    assert "lacks PostgreSQL 18" in listing.of_repository(UPGRADED, world.stanzas, [17])[-1]
 
 
 def test_way_back_and_a_second_upgrade_keep_each_moment(world):
@@ -189,7 +189,7 @@ def test_way_back_and_a_second_upgrade_keep_each_moment(world):
     again = origin.stanza()
     world.stanzas[again] = stanza(18, "1:32", "1:32-33")
     assert [found(moment) for moment in (900, 1500, 2500, LATEST)] == [MAIN, NEW, MAIN, again]
-    said = listing.of_store(writer.read_eras(), world.stanzas, [17, 18])
+    said = listing.of_repository(writer.read_eras(), world.stanzas, [17, 18])
     assert [sum(line.startswith(words) for line in said) for words in ("PostgreSQL", "Any moment from", "RESTORE")] == [3, 3, 1]
 
 
@@ -198,7 +198,7 @@ def test_way_back_and_a_second_upgrade_keep_each_moment(world):
     ([Era(0, MAIN), Era(1050, UPGRADING)], 0, UPGRADED),
 ], ids=["taken before", "taken by 0.4.0", "taken on 18", "stanza before the claim"])
 def test_eras_that_the_claim_lacks(monkeypatch, noted, taken_at, expected):
-    monkeypatch.setattr(store, "stanzas", lambda _: [MAIN, NEW])
+    monkeypatch.setattr(repository, "stanzas", lambda _: [MAIN, NEW])
     assert writer.eras_of(Claim("17", taken_at=taken_at + claim.GONE, eras=tuple(noted))) == expected
 
 
@@ -224,7 +224,7 @@ def test_backups_of_both_majors_count_together(world, monkeypatch, keep, backups
     gone = {MAIN: [], NEW: []}
     monkeypatch.setattr(restore_test, "read", lambda _: restore_test.Result(passed_at, passed_at))
     monkeypatch.setattr(drops, "expire", lambda _: None)
-    monkeypatch.setattr(store, "empty", lambda which: gone[which.name].append("all"))
+    monkeypatch.setattr(repository, "empty", lambda which: gone[which.name].append("all"))
     monkeypatch.setattr(upkeep, "_delete", lambda which, going: gone[which.name].extend(each.label for each in going.backups))
     world.upgrade(backups)
     upkeep.expire(OWN._replace(retention=keep))

@@ -1,7 +1,7 @@
 """A primary sends no WAL that the store has, although it lists only a part of the store."""
 import pytest
 
-from fluxpg.backup import pgbackrest, postgres, store, upkeep, wal_queue, writer
+from fluxpg.backup import pgbackrest, postgres, repository, upkeep, wal_queue, writer
 from fluxpg.backup.settings import Settings
 from fluxpg.common.wal import format_history, history_name
 from notation import backup, forks, segments
@@ -28,9 +28,10 @@ def test_nothing_is_sent_twice_after_a_second_restore(monkeypatch, tmp_path, bac
     info = {"name": "main", "db": [{"id": 1, "version": "17", "system-id": 5}],
             "backup": [{"database": {"id": 1}, "is": each} for each in backups.split()]}
     for module, name, value in [
-            (upkeep, "WAL", tmp_path), (writer, "require", lambda: None), (pgbackrest, "info", lambda conf: info), (store, "_paths", paths),
-            (store, "_backup", lambda entry: backup(entry["is"])), (store, "_ends_of_timeline", lambda *_: []),
-            (store, "_get", lambda _conf, path: format_history(int(path[-16:-8], 16), history).encode()),
+            (upkeep, "WAL", tmp_path), (writer, "require", lambda: None), (pgbackrest, "info", lambda conf: info),
+            (repository, "_paths", paths),
+            (repository, "_backup", lambda entry: backup(entry["is"])), (repository, "_ends_of_timeline", lambda *_: []),
+            (repository, "_get", lambda _conf, path: format_history(int(path[-16:-8], 16), history).encode()),
             (postgres, "current_segment", lambda own: segments("43:10")[0]), (postgres, "identifier", lambda own: 5),
             (postgres, "wake_archiver", lambda own: None), (wal_queue, "add", lambda wal, name: sent.append(name))]:
         monkeypatch.setattr(module, name, value)

@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from ...common import child, habits, majors, owners, pinning, temporary
+from ...common import child, majors, owners, pinning, session_settings, temporary
 from ...common.loading import FAMILY, Loader, Side, compute_again
 from ...common.private_server import PORT, PrivateServer
 from ...common.refusals import Refusal, Uncomputed
@@ -33,7 +33,7 @@ def _failure(log: str) -> Failed:
     return Unloadable(f"the dump cannot be loaded: {one_line(log)}")
 
 
-class Reviving:
+class ScratchLoad:
     """`folder` has the files of the roles and of the database."""
 
     def __init__(self, major: int, folder: Path, database: contents.Database, beat: Callable[[], None]) -> None:
@@ -77,7 +77,7 @@ class Reviving:
         loader.database(Side(OPTIONS, server.environment(beside)))
         with server.session(name) as target:
             owners.protect(target)
-            loader = loader._replace(target=side.with_settings(owners.OPTION, habits.as_options(target, target)))
+            loader = loader._replace(target=side.with_settings(owners.OPTION, session_settings.as_options(target, target)))
             self.refused = loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
             with pinning.temporarily(target):  # the functions that the dump does not name
                 self.refused += loader.rows_of_archive(target, tables)
@@ -104,7 +104,7 @@ class Reviving:
         """For those that the dump does not name, the present values are the best guess."""
         present = {}
         with contextlib.suppress(Failed), postgres.live(own).session() as session:
-            present = session.pairs(habits.DEFAULTS, habits.NAMES)
+            present = session.pairs(session_settings.DEFAULTS, session_settings.NAMES)
         return present | self.database.settings | SETTINGS
 
     def _needed(self, server: Server, tables: list[str]) -> set[int]:

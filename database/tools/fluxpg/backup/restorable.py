@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ..common import cluster, majors
 from ..common.text import some, utc
 from ..common.wal import CopyEnd
-from . import eras, store, writer
+from . import eras, repository, writer
 from .claim import RENEW, Claim, Watch, time_left
 from .eras import Era
 from .errors import Failed, Superseded, Unavailable
@@ -22,7 +22,7 @@ from .plan import LATEST, Plan, plan
 from .settings import AS_OF, CONF, DATA, HOME, SOURCE, Settings
 
 CLOCKS_DIFFER = 5  # seconds
-ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
+ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the repository
 WRITER_HAS_STOPPED = RENEW + 5  # seconds of silence after which that is likely
 END = HOME / "backup-end"  # of `backup look --end`
 
@@ -39,23 +39,24 @@ def require_past(moment: float) -> None:
 
 
 def _why_empty(own: Settings, conf: str) -> str:
+    path = repository.path(conf)
     variable = "RESTORE_FROM" if own.restore_from and conf == SOURCE else "BACKUP_PATH, or else APP_NAME"
     if conf == AS_OF:
-        return f"the bucket had no backup in {store.path(conf)} at {own.as_of}, or keeps no versions of that time. Correct RESTORE_AS_OF"
-    if store.has_only_deleted_files(conf):
-        return (f"the backups in {store.path(conf)} were deleted, but the bucket keeps old versions. Set RESTORE_AS_OF to a time just "
+        return f"the bucket had no backup in {path} at {own.as_of}, or keeps no versions of that time. Correct RESTORE_AS_OF"
+    if repository.has_only_deleted_files(conf):
+        return (f"the backups in {path} were deleted, but the bucket keeps old versions. Set RESTORE_AS_OF to a time just "
                 "before the deletion" + ", and RESTORE to latest" * (not own.restore))
-    if others := store.paths_beside(conf):
-        return (f"the repository has no backup in {store.path(conf)}, but it has some in {some(others)}. "
+    if others := repository.paths_beside(conf):
+        return (f"the repository has no backup in {path}, but it has some in {some(others)}. "
                 f"Correct the path, which is {variable}")
-    return (f"the repository has no backup in {store.path(conf)}, and none was found beside it. Check the bucket and the path, which is "
+    return (f"the repository has no backup in {path}, and none was found beside it. Check the bucket and the path, which is "
             f"{variable}" + ". To begin with an empty database, remove RESTORE" * bool(own.restore))
 
 
 def _without_backup(own: Settings, conf: str, known: list[Era], moment: float) -> Failed:
     """For a moment whose stanza has no earlier backup."""
     era = eras.at(known, moment)
-    first = {name: backup.stopped for name in eras.periods(known) for backup in store.backups_in(Stanza(conf, name))[:1]}
+    first = {name: backup.stopped for name in eras.periods(known) for backup in repository.backups_in(Stanza(conf, name))[:1]}
     if not first:
         return Failed(_why_empty(own, conf))
     if moment <= (earliest := min(first.values())):
@@ -73,7 +74,7 @@ def _eras(conf: str) -> list[Era]:
     """The old major still takes writes for a while after it has announced its upgrade."""
     *before, last = writer.read_eras(conf)
     if last.stanza == eras.UPGRADING:
-        last_commit = store.last_commit(Stanza(conf, before[-1].stanza))
+        last_commit = repository.last_commit(Stanza(conf, before[-1].stanza))
         last = last._replace(since=max(last.since, math.ceil(last_commit)))
     return [*before, last]
 
@@ -83,7 +84,7 @@ def find(own: Settings, conf: str, moment: float = LATEST) -> Source:
     known = _eras(conf)
     era = eras.at(known, moment)
     stanza = Stanza(conf, era.stanza)
-    inventory = Inventory() if era.stanza == eras.UPGRADING else store.read(stanza)
+    inventory = Inventory() if era.stanza == eras.UPGRADING else repository.read(stanza)
     if not inventory.backups or moment <= inventory.backups[0].stopped:
         raise _without_backup(own, conf, known, moment)
     if inventory.major not in majors.carried():
@@ -91,7 +92,7 @@ def find(own: Settings, conf: str, moment: float = LATEST) -> Source:
     way = plan(inventory, moment)
     if way.timeline < era.timeline:  # the stanza has only what it got in an earlier era
         raise _cut_off(era)
-    if way.missing and moment != LATEST and (end := store.last_commit_of(stanza, way)) <= moment:
+    if way.missing and moment != LATEST and (end := repository.last_commit_of(stanza, way)) <= moment:
         later = [backup.stopped + 1 for backup in inventory.backups if backup.stopped >= moment]
         raise Failed(f"the archive lacks WAL before that time: {way.missing}. It reaches {utc(end)}. Choose a time that is earlier, "
                      + (f"or from {utc(later[0])} on" if later else "or latest"))
@@ -99,7 +100,7 @@ def find(own: Settings, conf: str, moment: float = LATEST) -> Source:
 
 
 def may_lack(claim: Claim | None, moment: float) -> bool:
-    """True if the writer's commits before that moment are not known to have reached the store."""
+    """True if the writer's commits before that moment are not known to have reached the repository."""
     if not claim or not claim.at:
         return False
     is_stuck = 0 < claim.stuck_since < min(claim.at - ON_ITS_WAY, moment + ON_ITS_WAY)
@@ -127,7 +128,7 @@ def read_end(own: Settings) -> None:
     noted: dict[str, Any] = {"sign": writer.look(Watch()).sign, "end": CopyEnd()._asdict(), "database": ""}
     try:
         source = find(own, CONF)
-        noted.update(end=store.end_of(source.stanza, source.way)._asdict(), database=str(source.inventory.database))
+        noted.update(end=repository.end_of(source.stanza, source.way)._asdict(), database=str(source.inventory.database))
     except Unavailable:
         raise
     except Failed:  # a restore tells what is wrong
@@ -162,14 +163,14 @@ def _backups() -> dict[str, Any]:
 
 
 def _contents(own: Settings) -> dict[str, Any]:
-    if any(store.backups_in(Stanza(CONF, name)) for name in store.stanzas(CONF)):
+    if any(repository.backups_in(Stanza(CONF, name)) for name in repository.stanzas(CONF)):
         return _backups()
-    if store.has_only_deleted_files(CONF):
+    if repository.has_only_deleted_files(CONF):
         return {"holds": "traces", "why": _why_empty(own, CONF)}
-    if not store.is_provably_empty(CONF):
-        return {"holds": "traces", "why": f"the repository has no complete backup in {store.path(CONF)}, but that path is not empty"}
+    if not repository.is_provably_empty(CONF):
+        return {"holds": "traces", "why": f"the repository has no complete backup in {repository.path(CONF)}, but that path is not empty"}
     if re.search("^repo1-type=(posix|cifs)$", Path(CONF).read_text(), re.M):
-        _require_writable(Path(store.path(CONF)))
+        _require_writable(Path(repository.path(CONF)))
     return {"holds": "nothing"}
 
 

@@ -24,7 +24,7 @@ from .settings import CONF
 AT_ONCE = 4  # requests
 NEIGHBOURS = 40  # folders in which backups are looked for if the path has none
 TIMELINES = 3  # the highest ones, on which a cluster may still write
-BUCKETS = ("s3", "azure", "gcs")  # the kinds of stores that can keep old versions
+BUCKETS = ("s3", "azure", "gcs")  # the kinds of repositories that can keep old versions
 SEARCH = 64  # segments at each end of a timeline in which a record with a time is looked for
 
 
@@ -44,7 +44,7 @@ def backups_in(stanza: Stanza) -> tuple[Backup, ...]:
 
 
 def read(stanza: Stanza, recent: Lineage | None = None) -> Inventory:
-    """With `recent`, leaves out old WAL that a primary of this lineage does not need: the store charges for each 1,000 names."""
+    """With `recent`, leaves out old WAL that a primary of this lineage does not need: the repository charges for each 1,000 names."""
     info = pgbackrest.info(stanza)
     if not info:
         return Inventory()
@@ -81,7 +81,7 @@ def first_needed(backups: tuple[Backup, ...], lineage: Lineage) -> Segment | Non
 
 
 def highest_timeline(stanza: Stanza) -> int:
-    """0 in an empty store."""
+    """0 in an empty repository."""
     info = pgbackrest.info(stanza)
     names = pgbackrest.run(stanza, "repo-ls", pgbackrest.archive_path(info)).decode(errors="replace") if info else ""
     return max((int(number, 16) for number in re.findall(r"^([0-9A-F]{8})(?:[0-9A-F]{8}|\.history)$", names, re.M)), default=0)
@@ -96,7 +96,7 @@ def path(conf: str) -> str:
 
 
 def is_provably_empty(conf: str) -> bool:
-    """True if the store shows that its path has no files, and no deleted ones. Fails if the store cannot be asked."""
+    """True if the repository shows that its path has no files, and no deleted ones. Fails if the repository cannot be asked."""
     if any(map(_is_content, _names(Stanza(conf)))):
         return False
     folder = Path(path(conf))
@@ -111,15 +111,15 @@ def _is_content(name: str) -> bool:
 
 
 def has_only_deleted_files(conf: str) -> bool:
-    """True if the store has no database, but a versioned bucket shows that it had one."""
+    """True if the repository has no database, but a versioned bucket shows that it had one."""
     return not databases(conf) and "backup" in _names_with_deleted(conf)
 
 
 def _names_with_deleted(conf: str) -> list[str]:
-    """A list of versions has each folder that holds one, also an old one. Empty if the store gives no such list."""
+    """A list of versions has each folder that holds one, also an old one. Empty if the repository gives no such list."""
     if _option(conf, "type") not in BUCKETS:
         return []
-    # pgBackRest repeats the request until the timeout if the store answers that it has no versions.
+    # pgBackRest repeats the request until the timeout if the repository answers that it has no versions.
     options = ["--repo=1", "--repo-target-time=2999-01-01 00:00:00+00", "--io-timeout=3"]
     try:
         return _names(Stanza(conf), *options)
@@ -144,7 +144,7 @@ def files_in(stanza: Stanza, folder: str) -> set[str]:
 
 
 def paths_beside(conf: str) -> list[str]:
-    """Other paths with backups in the same parent folder. The store may refuse to list it."""
+    """Other paths with backups in the same parent folder. The repository may refuse to list it."""
     own = PurePosixPath(path(conf))
 
     def names(folder: PurePosixPath, *inside: str) -> list[str]:
@@ -176,7 +176,7 @@ def tips(stanza: Stanza) -> dict[str, str]:
 
 
 def last_commit(stanza: Stanza) -> float:
-    """The time of the newest transaction in the store; 0 if none is found."""
+    """The time of the newest transaction in the repository; 0 if none is found."""
     if not (info := pgbackrest.info(stanza)):
         return 0
     major = pgbackrest.major(info)
@@ -205,7 +205,7 @@ def end_of(stanza: Stanza, way: Plan) -> CopyEnd:
 
 
 def empty(stanza: Stanza) -> None:
-    """Deletes all backups and WAL. The files that name the database stay, so that no other cluster takes the store for a new one."""
+    """Deletes all backups and WAL. The files that name the database stay, so that no other cluster takes the repository for a new one."""
     if not (info := pgbackrest.info(stanza)):
         return
     # pgBackRest refuses to expire the last full backup, but its `expire` forgets a backup whose folder is gone.

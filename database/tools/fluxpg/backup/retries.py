@@ -1,4 +1,4 @@
-"""Lets a restore outlast a store that is busy or away, without hiding a file that is damaged.
+"""Lets a restore outlast a repository that is busy or away, without hiding a file that is damaged.
 
 As a program, it runs pgBackRest in this way: patience CONF STANZA ARGUMENT...
 """
@@ -14,13 +14,13 @@ from .pgbackrest import Stanza
 Result = TypeVar("Result")
 Waiting = Callable[[Failed], None]
 
-OUTAGE = 1800  # seconds without progress; after that another node gets its turn, which may reach the store
+OUTAGE = 1800  # seconds without progress; after that another node gets its turn, which may reach the repository
 FIRST_PAUSE, LONGEST_PAUSE = 1, 10  # seconds
-ATTEMPTS = 3  # in a row that fail although the store answers
+ATTEMPTS = 3  # in a row that fail although the repository answers
 
 
 def outlast(work: Callable[[], Result], waiting: Waiting = lambda _: None, progress: Callable[[], int] = int) -> Result:
-    """Repeats `work` while the store does not deliver. Calls `waiting` before each pause. `progress` tells how much is done."""
+    """Repeats `work` while the repository does not deliver. Calls `waiting` before each pause. `progress` tells how much is done."""
     done, pause, end = -1, FIRST_PAUSE, 0.0
     while True:
         try:

@@ -19,7 +19,7 @@ from . import verifying
 from .verifying import Note
 
 FOLDER = DATA / contract.DUMPS
-PERMIT = Path(contract.DUMPS_PERMIT)
+POLICY = Path(contract.DUMPS_PERMIT)
 LOCK = Path(contract.POSTGRES_RUN, "dumps.lock")
 NAME = r"^[1-9][0-9]{0,10}\.zip$"
 SYNC_EVERY = 16 << 20  # bytes. A commit may have to wait for all that is not on disk yet
@@ -29,7 +29,7 @@ class OutOfRoom(Failed):
     """Another attempt would end in the same way."""
 
 
-class Permit(NamedTuple):
+class Policy(NamedTuple):
     is_on: bool = False
     room: int = 0  # beyond this, the expendable dumps make way for a new one
     expendable: list[int] = []  # in the order in which they may be deleted
@@ -38,8 +38,8 @@ class Permit(NamedTuple):
     replaceable: list[int] = []  # the last good ones, if another node has one. They make way only beyond `spare`
 
 
-def permit() -> Permit:
-    return Permit(**json.loads(PERMIT.read_text())) if PERMIT.exists() else Permit()
+def policy() -> Policy:
+    return Policy(**json.loads(POLICY.read_text())) if POLICY.exists() else Policy()
 
 
 def file_of(time: int) -> Path:
@@ -63,7 +63,7 @@ def require_present(file: BinaryIO) -> None:
 
 
 def verify(time: int) -> Note:
-    """The caller has the turn. What a restore test has found stays."""
+    """The caller holds the lock. What a restore test has found stays."""
     path = file_of(time)
     with open(path, "rb") as file:
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)  # or it would only read the kernel's cache
@@ -76,7 +76,7 @@ def verify(time: int) -> Note:
 
 def _making_way(size: int, time: float, is_bad: bool) -> list[int]:
     """The dumps that must go for such a one. It displaces neither a better nor a newer one."""
-    allowed = permit()
+    allowed = policy()
     others = {other: its for other, its in sizes().items() if other != time}
     damaged = [other for other in others if verifying.read(file_of(other)).is_damaged]
     going = []
@@ -105,7 +105,7 @@ def remove(time: int) -> None:
 
 
 def free_room() -> int:
-    return permit().spare - sum(sizes().values())
+    return policy().spare - sum(sizes().values())
 
 
 class Unfinished:
@@ -164,19 +164,19 @@ class Unfinished:
 
 
 @contextlib.contextmanager
-def turn() -> Iterator[None]:
-    with open(LOCK, "a") as lock:
+def lock() -> Iterator[None]:
+    with open(LOCK, "a") as file:
         try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             print("Another dump is being written here. This one starts when it is complete.", file=sys.stderr, flush=True)
-            fcntl.flock(lock, fcntl.LOCK_EX)
+            fcntl.flock(file, fcntl.LOCK_EX)
         yield
 
 
 @contextlib.contextmanager
 def unfinished(time: float = math.inf) -> Iterator[Unfinished]:
-    """The caller has the turn. The file replaces what a killed run has left."""
+    """The caller holds the lock. The file replaces what a killed run has left."""
     os.umask(0o077)
     FOLDER.mkdir(parents=True, exist_ok=True)
     path = FOLDER / contract.UNFINISHED_DUMP
