@@ -3,7 +3,7 @@ import os
 import sys
 import time
 
-from ..common import majors
+from ..common import host, majors
 from ..common.text import amount, span, utc
 from ..common.wal import SEGMENT_SIZE, parse_lsn
 from ..contract import PRIORITY_OF_CLIENTS
@@ -30,11 +30,9 @@ def _require_primary(own: Settings) -> None:
 
 def _require_writer(own: Settings) -> None:
     _require_primary(own)
-    end = time.monotonic() + 2 * claim.GONE
     if writer.role() == Role.WAITS:
         print("Waiting to learn whether the cluster that wrote to the repository before still lives.", flush=True)
-    while writer.role() == Role.WAITS and time.monotonic() < end:
-        time.sleep(2)
+        host.wait_until(lambda: writer.role() != Role.WAITS, 2 * claim.GONE, pause=2)
     writer.require()
 
 

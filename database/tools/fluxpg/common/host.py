@@ -5,6 +5,7 @@ import pwd
 import shutil
 import signal
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import psutil
@@ -12,13 +13,25 @@ import psutil
 from .. import contract
 
 
-def become_postgres() -> None:
+def become_postgres(may_return: bool = False) -> None:
+    """With `may_return`, this process can become root again, but the programs that it starts cannot."""
+    user = pwd.getpwnam("postgres")
     if os.geteuid() == 0:
-        user = pwd.getpwnam("postgres")
         os.initgroups("postgres", user.pw_gid)
         os.setgid(user.pw_gid)
-        os.setuid(user.pw_uid)
+        os.setresuid(user.pw_uid, user.pw_uid, 0 if may_return else user.pw_uid)
+    if os.geteuid() == user.pw_uid:
         os.environ["HOME"] = user.pw_dir  # libpq refuses TLS if it cannot look for certificates there
+
+
+def wait_until(condition: Callable[[], object], seconds: float = float("inf"), pause: float = 0.01) -> bool:
+    """False if the time has run out."""
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(pause)
+    return True
 
 
 def yield_to_clients() -> None:
@@ -73,8 +86,7 @@ def end_restore_workers(folder: Path) -> None:
         if not workers:
             return
         send(signal.SIGKILL, workers)
-        while set(workers) & set(running("pgbackrest")):  # one that waits for the disk ends only later
-            time.sleep(0.05)
+        wait_until(lambda: set(workers).isdisjoint(running("pgbackrest")), pause=0.05)  # one that waits for the disk ends only later
 
 
 def spare_of(total: int, free: int) -> int:

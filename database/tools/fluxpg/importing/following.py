@@ -9,7 +9,7 @@ from pathlib import Path
 
 import psycopg2
 
-from ..common import catalog
+from ..common import catalog, host
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
@@ -140,10 +140,7 @@ def resume(target: Session) -> None:
 
 def has_resumed(target: Session) -> bool:
     """Waits until the source has sent something."""
-    end = time.monotonic() + CONNECTS_WITHIN
-    while not (received := target.value(RECEIVED)) and time.monotonic() < end:
-        time.sleep(0.1)
-    return bool(received)
+    return host.wait_until(lambda: target.value(RECEIVED), CONNECTS_WITHIN, pause=0.1)
 
 
 def _get_going(target: Session) -> None:
@@ -213,9 +210,7 @@ def _look_after_the_end(node: Node, session: Session, imported: Record) -> Repor
         return json.dumps([session.value("SELECT pg_postmaster_start_time()::text"), _warnings(node, session, imported)])
 
     last = WARNED.read_text() if WARNED.exists() and time.time() - WARNED.stat().st_mtime < LONGEST_WAIT / 3 else ""
-    end = time.monotonic() + LONGEST_WAIT
-    while incomplete.unread(session, imported) and answer() == last and time.monotonic() < end:
-        time.sleep(1)
+    host.wait_until(lambda: not incomplete.unread(session, imported) or answer() != last, LONGEST_WAIT, pause=1)
     with contextlib.suppress(OSError):
         WARNED.write_text(answer())
     is_over = not incomplete.unread(session, imported)

@@ -3,7 +3,6 @@ import contextlib
 import shutil
 import subprocess
 from pathlib import Path
-from typing import Any, Iterator
 
 from ..common import child, owners
 from ..common.errors import Failed
@@ -22,23 +21,15 @@ SETTINGS = {"fsync": "off", "full_page_writes": "off", "synchronous_commit": "of
 
 class Server:
     def __init__(self, programs: Path, data: Path, folder: Path = FOLDER) -> None:
-        """`folder` is for the socket and the logs."""
+        """`folder` is for the socket and for scratch files."""
         self.programs, self.data, self.folder, self.major = programs, data, folder, int(programs.parent.name)
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(0o700)
 
-    @contextlib.contextmanager
-    def child(self, program: str, *arguments: str, **options: Any) -> Iterator["subprocess.Popen[bytes]"]:
-        with child.started([str(self.programs / program), *arguments], self.folder / program, **options) as running:
-            yield running.process
-
-    def error_of(self, program: str) -> str:
-        return restore_error((self.folder / program).read_text(errors="replace"))
-
     def initdb(self, *arguments: str) -> None:
-        with self.child("initdb", *arguments, str(self.data), stdout=subprocess.DEVNULL) as process:
-            if process.wait() != 0:
-                raise Failed(self.error_of("initdb"))
+        with child.started([str(self.programs / "initdb"), *arguments, str(self.data)], stdout=subprocess.DEVNULL) as initdb:
+            if initdb.process.wait() != 0:
+                raise Failed(restore_error(initdb.log()))
 
     def running(self, settings: dict[str, str]) -> "contextlib.AbstractContextManager[None]":
         return PrivateServer(self.programs, self.data, self.folder).running("the new database", {**settings, **SETTINGS})

@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 from .. import contract
-from ..common import cluster, majors, private_server
+from ..common import cluster, host, majors, private_server
 from ..common.errors import Failed
 from . import column_versions, finishing, new_data, processes, programs, progress, servers, statistics, work
 from .layout import SOCKETS, Layout, major_of, system_id
@@ -60,7 +60,7 @@ def _start(layout: Layout, major: int, fixed: dict[str, str]) -> None:
     file = layout.work / "server.log"
     with open(file, "w") as log:
         server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-    processes.wait_until(lambda: server.poll() is not None or _is_ready(layout.new))
+    host.wait_until(lambda: server.poll() is not None or _is_ready(layout.new))
     if server.returncode is not None:
         programs.require(f"PostgreSQL {major} does not start", private_server.fatal(file.read_text(errors="replace"), server.returncode))
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from .. import contract
-from ..common import majors, report
+from ..common import host, majors, report
 from ..common.errors import Failed
 from ..common.text import printable
 from ..data_directory import IN_USE
@@ -72,7 +72,7 @@ def _give_folders_to_postgres(data: Path) -> None:
 
 def _carry_out(options: argparse.Namespace) -> report.Report:
     _give_folders_to_postgres(options.data)
-    processes.act_as_postgres()
+    host.become_postgres(may_return=True)
     if options.verb not in KEEP_REPORT:
         progress.tell("")
     module, function, names = STEPS[options.verb]
@@ -94,7 +94,7 @@ def _step(options: argparse.Namespace) -> int:
         except Exception as error:  # fluxpgd needs a sentence, whatever has happened
             code = "upgrade-refused" if options.verb == "check" else "upgrade-failed"
             result = report.Report([report.Condition(code, options.verb, sentences.of_error(error))])
-        processes.act_as_postgres()
+        host.become_postgres(may_return=True)
         if result.conditions or options.verb not in KEEP_REPORT:
             report.write(contract.UPGRADE_REPORT, result)
     for condition in result.conditions:
@@ -108,7 +108,7 @@ def _command(options: argparse.Namespace) -> int | str:
 
     try:
         data = Path(IN_USE.read_text() if IN_USE.exists() else contract.DATA_VOLUME).resolve()
-        processes.act_as_postgres()
+        host.become_postgres(may_return=True)
         if options.command == "extract":
             extract(Layout(data), options.database)
             return 0

@@ -1,9 +1,7 @@
 """Finds and ends what a step has started. pg_upgrade's servers leave their parent, so a variable marks all descendants."""
 import contextlib
 import os
-import pwd
 import signal
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -13,16 +11,6 @@ from ..common import files, host, temporary
 
 MARK = "UPGRADE_DATABASE_FOLDER"
 STOP_SECONDS = 10  # for a server to end by itself
-
-
-def act_as_postgres() -> None:
-    """This process can still use as_root(), but the programs that it starts cannot."""
-    user = pwd.getpwnam("postgres")
-    os.environ["HOME"] = user.pw_dir
-    if os.geteuid() == 0:
-        os.initgroups("postgres", user.pw_gid)
-        os.setgid(user.pw_gid)
-        os.setresuid(user.pw_uid, user.pw_uid, 0)
 
 
 @contextlib.contextmanager
@@ -35,15 +23,6 @@ def as_root() -> Iterator[None]:
         os.setresuid(*before)
 
 
-def wait_until(condition: Callable[[], object], seconds: float = float("inf")) -> bool:
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            return False
-        time.sleep(0.01)
-    return True
-
-
 def _lives(process: psutil.Process) -> bool:
     with contextlib.suppress(psutil.NoSuchProcess):
         return bool(process.is_running() and process.status() != psutil.STATUS_ZOMBIE)
@@ -52,7 +31,7 @@ def _lives(process: psutil.Process) -> bool:
 
 def end(number: int, processes: list[psutil.Process], seconds: float = float("inf")) -> None:
     host.send(number, processes)
-    wait_until(lambda: not any(map(_lives, processes)), seconds)
+    host.wait_until(lambda: not any(map(_lives, processes)), seconds)
 
 
 def mark_children(folder: Path) -> None:

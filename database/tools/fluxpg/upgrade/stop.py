@@ -3,10 +3,10 @@ import json
 import time
 from pathlib import Path
 
-from ..common import files
+from ..common import files, host
 from ..common.errors import Failed
 from ..common.session import Session
-from . import finishing, new_data, obstacles, processes, programs, progress, servers, supervised, work
+from . import finishing, new_data, obstacles, programs, progress, servers, supervised, work
 from .layout import Layout
 
 CATCH_UP_SECONDS = 90  # for the archive, and again for the consumers of slots. Some of those confirm only once a minute
@@ -26,14 +26,14 @@ def _require_archived(names: set[str]) -> None:
 def _let_archive_catch_up(data: Path) -> None:
     progress.tell("waiting for the archive")
     waiting = _unarchived(data)
-    processes.wait_until(lambda: not waiting & _unarchived(data), CATCH_UP_SECONDS)
+    host.wait_until(lambda: not waiting & _unarchived(data), CATCH_UP_SECONDS)
     _require_archived(waiting & _unarchived(data))
 
 
 def _let_consumers_catch_up(session: Session) -> None:
     progress.tell("waiting for the consumers of slots")
     goal = session.value("SELECT pg_current_wal_lsn() - least(%s, pg_current_wal_lsn() - '0/0')", SMALL_BACKLOG)
-    processes.wait_until(lambda: not session.value(BEHIND, goal), CATCH_UP_SECONDS)
+    host.wait_until(lambda: not session.value(BEHIND, goal), CATCH_UP_SECONDS)
     if slot := session.value(BEHIND, goal):
         raise Failed(f'the consumer of the logical slot "{slot}" is more than {SMALL_BACKLOG >> 20} MB behind; let it catch up')
 

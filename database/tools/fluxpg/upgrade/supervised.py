@@ -11,6 +11,7 @@ from typing import Any
 import psutil
 
 from .. import contract
+from ..common import host
 from . import processes
 
 
@@ -42,10 +43,10 @@ def stop_with_leader_key() -> None:
     """See database/patroni/patches/07-failover-and-stop.patch."""
     with open(contract.UPGRADE_STOP, "a") as sign:
         fcntl.flock(sign, fcntl.LOCK_EX)
-        processes.wait_until(lambda: _has_stopped(kills=False))
+        host.wait_until(lambda: _has_stopped(kills=False))
 
 
 def end_quickly(data: Path) -> None:
     """A standby's Patroni would wait for a primary to take it off the list of synchronous standbys."""
-    processes.wait_until(lambda: _has_stopped(kills=True))
+    host.wait_until(lambda: _has_stopped(kills=True))
     processes.end_server(data)
