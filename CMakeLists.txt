@@ -63,7 +63,7 @@ if(NOT POSTGRES_HEADERS)
 endif()
 pkg_check_modules(nfqueue IMPORTED_TARGET libnetfilter_queue)  # only the harness needs it, and the image is built without it
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
-pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)
+pkg_check_modules(microhttpd REQUIRED IMPORTED_TARGET libmicrohttpd)
 find_package(msgpack-cxx CONFIG QUIET)
 if(msgpack-cxx_FOUND)
   add_library(fluxpg_msgpack ALIAS msgpack-cxx)

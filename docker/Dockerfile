@@ -90,7 +90,8 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
       $(sed 's/.*/postgresql-& postgresql-&-pgvector/' /usr/local/src/packaged-majors) postgresql-common '^libicu[0-9]+$' libxslt1.1 \
       etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
       pgbackrest python3-crc32c jq locales tzdata-legacy \
-      libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' '^libevent-[0-9.]+-[0-9t]+$' \
+      libcurl4 libzmq5 '^libmicrohttpd[0-9t]+$' '^lib(fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' \
+      '^libevent-[0-9.]+-[0-9t]+$' \
     && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8
 # For the files of the first set-up.
 RUN add-packages xz-utils zstd

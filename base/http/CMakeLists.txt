@@ -1,4 +1,6 @@
 fluxpg_module(fluxpg_http client.cpp exchange.cpp url.cpp)
 target_link_libraries(fluxpg_http PUBLIC fluxpg_base PRIVATE CURL::libcurl)
-fluxpg_module(fluxpg_http_server messages.cpp server.cpp)
-target_link_libraries(fluxpg_http_server PUBLIC fluxpg_base PRIVATE fluxpg_http)
+fluxpg_module(fluxpg_http_server server.cpp)
+target_link_libraries(fluxpg_http_server PUBLIC fluxpg_base PRIVATE fluxpg_microhttpd)
+fluxpg_module(fluxpg_microhttpd microhttpd.cpp)
+target_link_libraries(fluxpg_microhttpd PUBLIC fluxpg_base PkgConfig::microhttpd)

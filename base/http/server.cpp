@@ -1,145 +1,161 @@
-// The usual libraries give each client a thread, for as long as the client likes. This server has
-// none.
+// libmicrohttpd reads and writes, without a thread of its own. Its own limits would let slow
+// clients keep all connections, so this file closes the oldest and the overdue ones.
 #include "base/http/server.hpp"
 
 #include <arpa/inet.h>
-#include <netinet/in.h>
+#include <strings.h>
 #include <sys/epoll.h>
-#include <sys/socket.h>
+#include <sys/timerfd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <list>
+#include <deque>
 
+#include "base/check.hpp"
 #include "base/descriptor.hpp"
-#include "base/http/messages.hpp"
+#include "base/http/microhttpd.hpp"
 
 namespace fluxpg::http {
 
 namespace {
+
+// Empty if there is none, or several.
+std::string host_of(MHD_Connection* connection) {
+  using Hosts = std::vector<std::string>;
+  const auto note = [](void* found, MHD_ValueKind, const char* name, const char* value) {
+    if (::strcasecmp(name, MHD_HTTP_HEADER_HOST) == 0)
+      static_cast<Hosts*>(found)->emplace_back(value);
+    return MHD_YES;
+  };
+  Hosts hosts;
+  MHD_get_connection_values(connection, MHD_HEADER_KIND, note, &hosts);
+  return hosts.size() == 1 ? hosts.front() : "";
+}
 
 class PollingServer final : public Server {
  public:
   PollingServer(Handler handler, Admits admits)
       : handler_(std::move(handler)), admits_(std::move(admits)) {}
 
-  // Sets errno if it fails.
-  bool listen(sockaddr_in address) {
-    const int fd = listener_.get();
-    const int yes = 1;
-    socklen_t size = sizeof(address);
-    auto* any = reinterpret_cast<sockaddr*>(&address);
-    if (::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes)) != 0 ||
-        ::bind(fd, any, size) != 0)
-      return false;
-    if (::listen(fd, SOMAXCONN) != 0 || ::getsockname(fd, any, &size) != 0)
-      return false;
-    port_ = ntohs(address.sin_port);
-    return watch(EPOLL_CTL_ADD, fd, EPOLLIN);
+  Expected<void, std::string> open(const Endpoint& where) {
+    // The library must accept more clients than we keep, or the oldest would never be closed.
+    auto listener = listen(
+        where, MHD_USE_EPOLL, {on_request, on_accept, this},
+        {{MHD_OPTION_NOTIFY_CONNECTION, reinterpret_cast<std::intptr_t>(on_connection), this},
+         {MHD_OPTION_CONNECTION_LIMIT, 2 * kMaxClients, nullptr},
+         {MHD_OPTION_CONNECTION_MEMORY_LIMIT, 2 * kMaxHeadBytes, nullptr}});
+    if (!listener)
+      return unexpected(listener.error());
+    listener_ = std::move(*listener);
+    const int sockets = MHD_get_daemon_info(listener_.get(), MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    for (const int fd : {sockets, timer_.get()}) {
+      epoll_event event{EPOLLIN, {}};
+      if (::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event) != 0)
+        return unexpected(std::string(std::strerror(errno)));
+    }
+    return {};
   }
 
-  std::uint16_t port() const override { return port_; }
+  std::uint16_t port() const override { return port_of(listener_); }
   int descriptor() const override { return epoll_.get(); }
 
   void serve(Duration wait) override {
-    // One event per call, so that many requests do not keep the caller from its other work. epoll
-    // takes turns among the sockets.
     epoll_event event{};
-    const int limit =
-        static_cast<int>(std::clamp<std::int64_t>(to_ms(wait), 0, to_ms(kClientDeadline)));
-    const int ready = ::epoll_wait(epoll_.get(), &event, 1, limit) == 1 ? event.data.fd : -1;
-    if (ready == listener_.get())
-      accept();
-    const auto client =
-        std::find_if(clients_.begin(), clients_.end(),
-                     [ready](const Connection& c) { return c.socket.get() == ready; });
-    if (client != clients_.end() && !(client->out.empty() ? read(*client) : write(*client)))
-      drop(client);
-    while (clients_.size() > kMaxClients ||
-           (!clients_.empty() && clients_.front().deadline < Clock::now()))
-      drop(clients_.begin());
+    const std::int64_t limit = std::clamp<std::int64_t>(to_ms(wait), 0, to_ms(kClientDeadline));
+    ::epoll_wait(epoll_.get(), &event, 1, static_cast<int>(limit));
+    // One round per call, so that many requests do not keep the caller from its other work.
+    MHD_run(listener_.get());
+    while (oldest_must_go()) {
+      ::shutdown(clients_.front().socket, SHUT_RDWR);  // the library notices, and closes it
+      clients_.pop_front();
+    }
+    set_timer();
   }
 
  private:
   using Clock = std::chrono::steady_clock;
-  struct Connection {
-    Connection(int fd, std::string address) : socket(fd), from(std::move(address)) {}
-    Descriptor socket;
-    std::string from;
+  struct Visitor {
+    int socket = -1;
     Clock::time_point deadline = Clock::now() + kClientDeadline;
-    std::string in;
-    std::string out;
   };
 
-  bool watch(int how, int fd, std::uint32_t events) const {
-    epoll_event event{events, {.fd = fd}};
-    return ::epoll_ctl(epoll_.get(), how, fd, &event) == 0;
+  bool oldest_must_go() const {
+    if (clients_.empty())
+      return false;
+    return clients_.size() > kMaxClients || clients_.front().deadline <= Clock::now();
   }
 
-  void drop(std::list<Connection>::iterator client) {
-    // A child between fork and exec would keep it in the set.
-    watch(EPOLL_CTL_DEL, client->socket.get(), 0);
-    clients_.erase(client);
+  // No socket tells of work that a round has left over, or of a deadline. Without either, the timer
+  // is off.
+  void set_timer() {
+    MHD_UNSIGNED_LONG_LONG unused = 0;
+    itimerspec when{};
+    if (MHD_get_timeout(listener_.get(), &unused) == MHD_YES) {
+      when.it_value.tv_nsec = 1;  // we have given the library no timeouts, so it means "at once"
+    } else if (!clients_.empty()) {
+      const auto left = std::chrono::ceil<seconds>(clients_.front().deadline - Clock::now());
+      when.it_value.tv_sec = std::max(left, seconds(1)).count();
+    }
+    CHECK(::timerfd_settime(timer_.get(), 0, &when, nullptr) == 0);
   }
 
-  void accept() {
-    sockaddr_in peer{};
-    socklen_t size = sizeof(peer);
-    const int fd = ::accept4(listener_.get(), reinterpret_cast<sockaddr*>(&peer), &size,
-                             SOCK_NONBLOCK | SOCK_CLOEXEC);
-    if (fd < 0)
-      return;
-    std::array<char, INET_ADDRSTRLEN> text{};
-    const Connection& client = clients_.emplace_back(
-        fd, ::inet_ntop(AF_INET, &peer.sin_addr, text.data(), INET_ADDRSTRLEN));
-    if ((admits_ && !admits_(client.from)) || !watch(EPOLL_CTL_ADD, fd, EPOLLIN))
-      clients_.pop_back();
+  Page page_for(std::string_view method, const Visit& visit) const {
+    if (method != "GET" && method != "HEAD")
+      return {.status = 405,
+              .body = "Only GET and HEAD are allowed.\n",
+              .headers = {{"Allow", "GET, HEAD"}}};
+    try {
+      return handler_(visit);
+    } catch (const std::exception&) {
+      return {.status = 500};  // a page that fails must not end the program that serves it
+    }
   }
 
-  // These two return false when the connection is over.
-  bool read(Connection& client) {
-    std::array<char, kMaxHeadBytes> buffer;
-    const ssize_t count =
-        ::read(client.socket.get(), buffer.data(), buffer.size() - client.in.size());
-    if (count <= 0)
-      return count < 0 && errno == EAGAIN;
-    client.in.append(buffer.data(), static_cast<std::size_t>(count));
-    if (client.in.find("\r\n\r\n") == std::string::npos)
-      return client.in.size() < kMaxHeadBytes;
-    client.out = answer_to(client.in, client.from, handler_);
-    return write(client) && watch(EPOLL_CTL_MOD, client.socket.get(), EPOLLOUT);
+  // Answers as soon as the headers are there, so no body is ever read.
+  static MHD_Result on_request(void* self, MHD_Connection* connection, const char* path,
+                               const char* method, const char*, const char*, std::size_t*, void**) {
+    Page page = static_cast<PollingServer*>(self)->page_for(method, {path, host_of(connection)});
+    page.headers["Connection"] = "close";
+    return respond(connection, page);
   }
 
-  static bool write(Connection& client) {
-    const ssize_t count =
-        ::send(client.socket.get(), client.out.data(), client.out.size(), MSG_NOSIGNAL);
-    if (count < 0)
-      return errno == EAGAIN;
-    return !client.out.erase(0, static_cast<std::size_t>(count)).empty();
+  static MHD_Result on_accept(void* self, const sockaddr* peer, socklen_t) {
+    const Admits& admits = static_cast<PollingServer*>(self)->admits_;
+    std::array<char, INET_ADDRSTRLEN> address{};
+    ::inet_ntop(AF_INET, &reinterpret_cast<const sockaddr_in*>(peer)->sin_addr, address.data(),
+                INET_ADDRSTRLEN);
+    return !admits || admits(address.data()) ? MHD_YES : MHD_NO;
+  }
+
+  static void on_connection(void* self, MHD_Connection* connection, void**,
+                            MHD_ConnectionNotificationCode what) {
+    auto& clients = static_cast<PollingServer*>(self)->clients_;
+    const int socket =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    if (what == MHD_CONNECTION_NOTIFY_STARTED) {
+      clients.push_back({socket});
+    } else {
+      std::erase_if(clients, [socket](const Visitor& client) { return client.socket == socket; });
+    }
   }
 
   Handler handler_;
   Admits admits_;
   Descriptor epoll_{::epoll_create1(EPOLL_CLOEXEC)};
-  Descriptor listener_{::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
-  std::uint16_t port_ = 0;
-  std::list<Connection> clients_;  // the oldest first
+  Descriptor timer_{::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC)};
+  std::deque<Visitor> clients_;                  // the oldest first
+  Listener listener_{nullptr, MHD_stop_daemon};  // the last, because its end calls on_connection()
 };
 
 }  // namespace
 
 Expected<std::unique_ptr<Server>, std::string> Server::open(const Endpoint& where, Handler handler,
                                                             Admits admits) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(where.port);
-  if (::inet_pton(AF_INET, where.address.c_str(), &address.sin_addr) != 1)
-    return unexpected(std::string("Not an IPv4 address"));
   auto server = std::make_unique<PollingServer>(std::move(handler), std::move(admits));
-  if (!server->listen(address))
-    return unexpected(std::string(std::strerror(errno)));
+  if (const auto opened = server->open(where); !opened)
+    return unexpected(opened.error());
   return std::unique_ptr<Server>(std::move(server));
 }
 

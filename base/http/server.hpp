@@ -14,9 +14,7 @@ namespace fluxpg::http {
 
 struct Visit {
   std::string path;  // decoded, without the query
-  std::map<std::string, std::string> query;
   std::string host;  // the Host header; empty: none, or several
-  std::string from;  // the client's address
 };
 
 struct Page {
@@ -32,7 +30,7 @@ class Server {
   using Admits = std::function<bool(const std::string& address)>;
 
   static constexpr std::size_t kMaxClients = 32;  // one more closes the oldest connection
-  // Browsers send the cookies of all ports of localhost.
+  // Browsers send the cookies of all ports of localhost. A connection has twice as much memory.
   static constexpr std::size_t kMaxHeadBytes = 16 << 10;
   // From connecting to the last byte of the answer.
   static constexpr Duration kClientDeadline = seconds(30);

@@ -13,14 +13,13 @@ namespace fluxpg::flux_api {
 class Front {
  public:
   explicit Front(Model model);
-  ~Front();
+  ~Front();  // closes every held connection
   Front(const Front&) = delete;
   Front& operator=(const Front&) = delete;
 
-  // Takes the port (0: any free one) and returns it. The error is one sentence.
-  Expected<std::uint16_t, std::string> bind(const std::string& host, std::uint16_t port);
-  void run();   // serves until stop(); call bind() first
-  void stop();  // from another thread, once; closes every held connection
+  // Serves on threads of its own from now on, and returns the port (0: any free one). `host` is an
+  // IPv4 address. The error is one sentence.
+  Expected<std::uint16_t, std::string> listen(const std::string& host, std::uint16_t port);
 
  private:
   class Impl;

@@ -4,7 +4,6 @@
 #include <fstream>
 #include <iostream>
 #include <iterator>
-#include <thread>
 
 #include "base/ids.hpp"
 #include "base/version.hpp"
@@ -68,18 +67,15 @@ int serve(const Options& options) {
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 
   fluxpg::flux_api::Front front(std::move(model));
-  const auto port = front.bind(options.host, options.port);
+  const auto port = front.listen(options.host, options.port);
   if (!port) {
     std::cerr << "mock-flux-api: " << port.error() << "\n";
     return kExitCannotListen;
   }
   std::cout << "mock-flux-api: listening on " << options.host << ":" << *port << " with "
             << options.backends << " backend(s)" << std::endl;
-  std::thread server([&] { front.run(); });
   int signal = 0;
   sigwait(&signals, &signal);
-  front.stop();
-  server.join();
   return 0;
 }
 
@@ -92,7 +88,8 @@ int main(int argc, char** argv) {
                "mock-flux-api");
   app.footer(kFooter);
   app.set_version_flag("--version", std::string("mock-flux-api ") + fluxpg::version());
-  app.add_option("--listen", listen, "address to listen on; port 0 takes a free port and prints it")
+  app.add_option("--listen", listen,
+                 "IPv4 address to listen on; port 0 takes a free port and prints it")
       ->required()
       ->type_name("HOST:PORT");
   app.add_option("--backends", options.backends, "number of backends that answer in turn")

@@ -113,7 +113,7 @@ PURE_BANS = [
     r"\bstd::(cout|cerr|clog)\b",
 ]
 # Heavy libraries. Headers must not include them.
-HEAVY = r"#\s*include\s*[<\"](nlohmann/|yaml-cpp/|zmq|curl/|sodium|msgpack|spdlog/|CLI/|httplib|prometheus/|openssl/)"
+HEAVY = r"#\s*include\s*[<\"](nlohmann/|yaml-cpp/|zmq|curl/|sodium|msgpack|spdlog/|CLI/|prometheus/|openssl/)"
 # Symbols that a pure library must not use.
 SYMBOL_BANS = (
     r"^(clock_gettime|gettimeofday|time|rand|random|getrandom|socket|connect|sendto|recvfrom|nanosleep|sleep|usleep)(@|$)"

@@ -1,14 +1,13 @@
 #include "supervisor/cli/proxy/proxy.hpp"
 
-#include <arpa/inet.h>
 #include <sys/socket.h>
 
 #include <atomic>
 #include <csignal>
-#include <cstring>
 #include <thread>
 
 #include "base/http/server.hpp"
+#include "base/tcp_listener.hpp"
 #include "base/text.hpp"
 #include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/init/deployment.hpp"
@@ -84,21 +83,6 @@ class Directory {
   gossip::Ports ports_;
 };
 
-Expected<Descriptor, std::string> listen_at(Endpoint& where) {
-  Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const int yes = 1;
-  ::setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-  sockaddr_in address{AF_INET, htons(where.port), {::inet_addr(where.address.c_str())}, {}};
-  socklen_t size = sizeof address;
-  auto* const any = reinterpret_cast<sockaddr*>(&address);
-  if (::bind(listener.get(), any, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 ||
-      ::getsockname(listener.get(), any, &size) != 0)
-    return unexpected("fluxpgctl cannot listen on " + to_text(where) + " (" + std::strerror(errno) +
-                      "): choose another port with --listen.");
-  where.port = ntohs(address.sin_port);
-  return listener;
-}
-
 [[noreturn]] void keep_list(Directory& directory, PrimaryFinder& finder) {
   for (TimePoint looked = cli::boot_now();; std::this_thread::sleep_for(seconds(1))) {
     if (cli::boot_now() - looked <
@@ -156,7 +140,8 @@ cli::Failure serve(const cli::Target& target, const Request& request) {
     return {cli::kExitUsage, authority.error()};
   const auto listener = listen_at(*where);
   if (!listener)
-    return {cli::kExitUsage, listener.error()};
+    return {cli::kExitUsage, "fluxpgctl cannot listen on " + to_text(*where) + " (" +
+                                 listener.error() + "): choose another port with --listen."};
   Directory directory(target, request);
   const auto nodes = directory.look_up();
   if (!nodes)

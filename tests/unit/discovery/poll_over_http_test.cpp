@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <optional>
-#include <thread>
 
 #include "base/http/client.hpp"
 #include "discovery/listing.hpp"
@@ -16,16 +15,10 @@ namespace {
 class PollOverHttp : public testing::Test {
  protected:
   void SetUp() override {
-    const auto port = front_.bind("127.0.0.1", 0);
+    const auto port = front_.listen("127.0.0.1", 0);
     ASSERT_TRUE(port) << port.error();
     base_url_ = "http://127.0.0.1:" + std::to_string(*port);
-    server_ = std::thread([this] { front_.run(); });
     tell("state", R"({"apps":{"orders-db":{"instances":3,"rows":[{"ip":"198.18.0.11"},{"ip":"198.18.0.12:16137"}]}}})");
-  }
-  void TearDown() override {
-    client_.reset();  // closes its idle connections, which the server would wait for
-    front_.stop();
-    server_.join();
   }
   void tell(const std::string& what, const std::string& body) {
     http::Request request;
@@ -56,7 +49,6 @@ class PollOverHttp : public testing::Test {
 
   flux_api::Front front_{flux_api::Model(2)};
   std::string base_url_;
-  std::thread server_;
   std::optional<http::Client> client_{std::in_place};
   Listing listing_{ListingConfig{}};
   std::uint32_t instances_ = 0;

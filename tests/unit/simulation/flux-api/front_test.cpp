@@ -3,10 +3,10 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <httplib.h>
 
 #include <thread>
 
+#include "base/http/client.hpp"
 #include "simulation/flux-api/holds.hpp"
 
 namespace fluxpg::flux_api {
@@ -17,60 +17,58 @@ using testing::HasSubstr;
 class FrontTest : public testing::Test {
  protected:
   void SetUp() override {
-    const auto port = front_.bind("127.0.0.1", 0);
+    const auto port = front_->listen("127.0.0.1", 0);
     ASSERT_TRUE(port) << port.error();
     port_ = *port;
-    server_ = std::thread([this] { front_.run(); });
     ASSERT_EQ(put("/_mock/state", R"({"apps":{"orders-db":{"rows":[{"ip":"198.18.0.11"}]}}})"), 200);
   }
-  void TearDown() override {
-    if (!server_.joinable()) return;
-    front_.stop();
-    server_.join();
-  }
-  httplib::Client client() const {
-    httplib::Client result("127.0.0.1", port_);
-    result.set_read_timeout(30, 0);
+  http::Result send(const std::string& method, const std::string& path, const std::string& body, Duration deadline = seconds(30)) const {
+    http::Request request;
+    request.method = method;
+    request.url = "http://127.0.0.1:" + std::to_string(port_) + path;
+    request.body = body;
+    request.deadline = deadline;
+    http::Client client;
+    http::Result result;
+    client.start(request, [&](http::Result ended) { result = std::move(ended); });
+    client.run_until_idle();
     return result;
   }
-  // A client with a short timeout, for requests that must not get a complete answer.
-  httplib::Client impatient() const {
-    httplib::Client result("127.0.0.1", port_);
-    result.set_read_timeout(0, 100'000);
-    return result;
+  http::Response get(const std::string& path) const { return send("GET", path, "").value(); }
+  int put(const std::string& path, const std::string& body) const { return send("PUT", path, body).value().status; }
+  http::Response ask() const { return get("/apps/location/orders-db"); }
+  // For requests that must not get a complete answer.
+  http::ErrorKind failure(Duration deadline = milliseconds(300)) const {
+    const http::Result result = send("GET", "/apps/location/orders-db", "", deadline);
+    EXPECT_FALSE(result);
+    return result.error_or(http::Error{http::ErrorKind::kTls, ""}).kind;
   }
-  int put(const std::string& path, const std::string& body) const {
-    // Sends the body like `curl -d`, for which the library's own reader stops at 8 KB.
-    httplib::Client patient("127.0.0.1", port_);
-    const auto result = patient.Put(path, body, "application/x-www-form-urlencoded");
-    return result ? result->status : 0;
-  }
-  httplib::Result ask() const { return client().Get("/apps/location/orders-db"); }
 
-  Front front_{Model(2)};
+  std::optional<Front> front_{std::in_place, Model(2)};
   std::uint16_t port_ = 0;
-  std::thread server_;
 };
 
 TEST_F(FrontTest, BackendsTakeTurns) {
-  EXPECT_EQ(ask()->get_header_value("FLUXNODE"), "server0_192.0.2.1");
-  EXPECT_EQ(ask()->get_header_value("FLUXNODE"), "server1_192.0.2.2");
-  EXPECT_THAT(ask()->body, HasSubstr("198.18.0.11"));
-  EXPECT_THAT(client().Get("/apps/appspecifications/orders-db")->body, HasSubstr("\"instances\":3"));
+  EXPECT_EQ(ask().headers["fluxnode"], "server0_192.0.2.1");
+  EXPECT_EQ(ask().headers["fluxnode"], "server1_192.0.2.2");
+  EXPECT_THAT(ask().body, HasSubstr("198.18.0.11"));
+  EXPECT_THAT(get("/apps/appspecifications/orders-db").body, HasSubstr("\"instances\":3"));
+  EXPECT_THAT(get("/apps/permanentmessages?appname=orders-db").body, HasSubstr("appregister"));
 }
 
 TEST_F(FrontTest, ServesHealthAndState) {
-  EXPECT_EQ(client().Get("/_mock/health")->status, 200);
-  EXPECT_THAT(client().Get("/_mock/state")->body, HasSubstr(R"({"apps":{"orders-db":)"));
-  EXPECT_EQ(client().Get("/apps/nothing")->status, 404);
+  EXPECT_EQ(get("/_mock/health").status, 200);
+  EXPECT_THAT(get("/_mock/state").body, HasSubstr(R"({"apps":{"orders-db":)"));
+  EXPECT_EQ(get("/apps/nothing").status, 404);
 }
 
 TEST_F(FrontTest, BadBodyGivesOneSentence) {
-  const auto refused = client().Put("/_mock/fault", R"({"mode":"odd"})", "application/json");
+  const auto refused = send("PUT", "/_mock/fault", R"({"mode":"odd"})");
   EXPECT_EQ(refused->status, 400);
   EXPECT_THAT(refused->body, HasSubstr("\"mode\" must be one of"));
   EXPECT_EQ(put("/_mock/backends/2/state", R"({"apps":{}})"), 400);
   EXPECT_EQ(put("/_mock/backends/1/state", R"({"apps":{}})"), 200);
+  EXPECT_EQ(put("/_mock/state", std::string((16 << 20) + 1, ' ')), 413);
 }
 
 TEST_F(FrontTest, AcceptsTenThousandRows) {
@@ -81,56 +79,52 @@ TEST_F(FrontTest, AcceptsTenThousandRows) {
 
 TEST_F(FrontTest, RedirectsToItself) {
   ASSERT_EQ(put("/_mock/fault", R"({"mode":"redirect"})"), 200);
-  EXPECT_EQ(ask()->status, 302);
-  EXPECT_EQ(ask()->get_header_value("Location"), "/apps/location/orders-db");
+  EXPECT_EQ(ask().status, 302);
+  EXPECT_EQ(ask().headers["location"], "/apps/location/orders-db");
 }
 
 TEST_F(FrontTest, HangingRequestDoesNotBlockOthers) {
   ASSERT_EQ(put("/_mock/fault", R"({"mode":"hang","backend":0})"), 200);
-  EXPECT_EQ(impatient().Get("/apps/location/orders-db").error(), httplib::Error::Read);
-  const auto taken = [this] { return client().Get("/_mock/state")->body.find("\"requests\":1") != std::string::npos; };
+  EXPECT_EQ(failure(), http::ErrorKind::kTimeout);
+  const auto taken = [this] { return get("/_mock/state").body.find("\"requests\":1") != std::string::npos; };
   // The server must have counted the first request, or the next one would hang, too.
   while (!taken()) std::this_thread::yield();
-  EXPECT_EQ(ask()->status, 200) << "the other backend";
+  EXPECT_EQ(ask().status, 200) << "the other backend";
 }
 
-TEST_F(FrontTest, SlowModeSendsSingleBytes) {
+TEST_F(FrontTest, SlowModeDelaysTheBody) {
   ASSERT_EQ(put("/_mock/fault", R"({"mode":"slow"})"), 200);
-  std::string heard;
-  const auto result = impatient().Get("/apps/location/orders-db", [&](const char* data, std::size_t size) {
-    heard.append(data, size);
-    return true;
-  });
-  EXPECT_FALSE(result) << "not complete before this client's timeout";
-  EXPECT_LE(heard.size(), 1U);
+  const http::Result result = send("HEAD", "/apps/location/orders-db", "");
+  EXPECT_EQ(result.value().status, 200) << "only the body is slow";
+  EXPECT_EQ(failure(milliseconds(2500)), http::ErrorKind::kTimeout);
 }
 
 TEST_F(FrontTest, HugeAnswerIsStreamed) {
   ASSERT_EQ(put("/_mock/fault", R"({"mode":"huge"})"), 200);
+  http::Request request;
+  request.url = "http://127.0.0.1:" + std::to_string(port_) + "/apps/location/orders-db";
+  request.max_body = 200'000'000;
+  request.deadline = seconds(60);
+  http::Client client;
   std::size_t heard = 0;
-  std::string announced;
-  const auto result = client().Get(
-      "/apps/location/orders-db",
-      [&](const httplib::Response& response) {
-        announced = response.get_header_value("Content-Length");
-        return true;
-      },
-      [&](const char*, std::size_t size) { return (heard += size) < 1'000'000; });
-  EXPECT_EQ(announced, "200000000");
-  EXPECT_EQ(result.error(), httplib::Error::Canceled);
+  client.start(request, [&](const http::Result& result) {
+    ASSERT_TRUE(result) << result.error().message;
+    heard = result->body.size();
+  });
+  client.run_until_idle();
+  EXPECT_EQ(heard, 200'000'000U);
 }
 
 TEST_F(FrontTest, StopsAtOnceWithOpenConnections) {
   ASSERT_EQ(put("/_mock/fault", R"({"mode":"hang"})"), 200);
-  EXPECT_FALSE(impatient().Get("/apps/location/orders-db"));
-  front_.stop();
-  server_.join();
-  EXPECT_FALSE(impatient().Get("/apps/location/orders-db"));
+  EXPECT_EQ(failure(), http::ErrorKind::kTimeout);
+  front_.reset();
+  EXPECT_EQ(failure(), http::ErrorKind::kUnreachable);
 }
 
 TEST_F(FrontTest, PortInUseIsRefused) {
   Front second(Model(1));
-  const auto port = second.bind("127.0.0.1", port_);
+  const auto port = second.listen("127.0.0.1", port_);
   ASSERT_FALSE(port);
   EXPECT_THAT(port.error(), HasSubstr("Cannot listen on 127.0.0.1:" + std::to_string(port_)));
 }

@@ -3,9 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <unistd.h>
-
-#include "base/http/messages.hpp"
 
 namespace fluxpg::http {
 namespace {
@@ -27,18 +26,26 @@ class HttpServer : public testing::Test {
     ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     return fd;
   }
+  // Like the daemon, it serves only when the descriptor says so.
+  bool serve_if_ready(int milliseconds) {
+    pollfd wait{server->descriptor(), POLLIN, 0};
+    if (::poll(&wait, 1, milliseconds) != 1) return false;
+    server->serve({});
+    return true;
+  }
   std::string finish(int fd) {
     std::string answer, part(1 << 20, ' ');
     while (true) {
-      server->serve(milliseconds(1));
+      serve_if_ready(1);
       const ssize_t count = ::recv(fd, part.data(), part.size(), MSG_DONTWAIT);
       if (count == 0 || (count < 0 && errno != EAGAIN)) return answer;
       if (count > 0) answer.append(part, 0, static_cast<std::size_t>(count));
     }
   }
   std::string ask(const std::string& head) { return finish(begin(head + "\r\n\r\n")); }
-  static Page echo(Visit visit) {
-    return {200, visit.path == "/huge" ? std::string(kHuge, 'x') : visit.path + "|" + visit.query["q"] + "|" + visit.host};
+  static Page echo(const Visit& visit) {
+    if (visit.path == "/fails") throw std::runtime_error("broken");
+    return {200, visit.path == "/huge" ? std::string(kHuge, 'x') : visit.path + "|" + visit.host};
   }
 
   bool admitted = true;
@@ -47,44 +54,42 @@ class HttpServer : public testing::Test {
 };
 
 TEST_F(HttpServer, AnswersGetAndHeadPlainly) {
-  EXPECT_THAT(ask("GET /a%20b?q=1 HTTP/1.1\r\nhost: h:1\r\nAccept-Encoding: gzip, br\r\nRange: bytes=0-1"), EndsWith("\r\n\r\n/a b|1|h:1"));
-  EXPECT_THAT(ask("GET / HTTP/1.1\r\nHost: a\r\nHost: b"), EndsWith("/||"));
+  EXPECT_THAT(ask("GET /a%20b?q=1 HTTP/1.1\r\nhost: h:1\r\nAccept-Encoding: gzip, br\r\nRange: bytes=0-1"), EndsWith("\r\n\r\n/a b|h:1"));
+  EXPECT_THAT(ask("GET / HTTP/1.1\r\nHost: a\r\nHost: b"), EndsWith("/|"));
   EXPECT_THAT(ask("HEAD / HTTP/1.0"), testing::AllOf(StartsWith("HTTP/1.1 200"), EndsWith("\r\n\r\n")));
 }
 
-TEST(HttpAnswer, DecodesQueryAndSurvivesItsHandler) {
-  Visit seen;
-  const auto note = [&seen](const Visit& visit) {
-    seen = visit;
-    return Page{.body = "four"};
-  };
-  EXPECT_EQ(answer_to("GET /a+%2?x=1+%2B&y&x=2&&z=%00= HTTP/1.1\r\nHOST:\t h \r\n\r\nHost: body", "", note),
-            "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 4\r\nContent-Type: text/plain; charset=utf-8\r\n\r\nfour");
-  EXPECT_EQ(seen.path, "/a+%2");
-  EXPECT_EQ(seen.query, (std::map<std::string, std::string>{{"x", "1 +"}, {"y", ""}, {"z", std::string("\0=", 2)}}));
-  EXPECT_EQ(seen.host, "h");
-  EXPECT_THAT(answer_to("GET / HTTP/1.1 x\r\n\r\n", "", note), StartsWith("HTTP/1.1 400"));
-  const auto fails = [](const Visit&) -> Page { throw std::runtime_error("broken"); };
-  EXPECT_THAT(answer_to("GET / HTTP/1.1\r\n\r\n", "", fails), StartsWith("HTTP/1.1 500"));
+TEST_F(HttpServer, SurvivesItsHandler) {
+  EXPECT_THAT(ask("GET /fails HTTP/1.0"), StartsWith("HTTP/1.1 500"));
+  EXPECT_THAT(ask("GET / HTTP/1.0"), StartsWith("HTTP/1.1 200"));
 }
 
 TEST_F(HttpServer, RefusesBadRequestsAndStrangers) {
-  EXPECT_THAT(ask("POST / HTTP/1.1\r\nContent-Length: 99"), StartsWith("HTTP/1.1 405"));
-  EXPECT_THAT(ask("nonsense"), StartsWith("HTTP/1.1 400"));
-  EXPECT_EQ(ask(std::string(Server::kMaxHeadBytes, 'x')), "");
+  EXPECT_THAT(ask("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 99"), StartsWith("HTTP/1.1 405"));
+  EXPECT_THAT(ask("GET / nonsense"), StartsWith("HTTP/1.1 400"));
+  EXPECT_THAT(ask("GET / HTTP/1.0\r\nCookie: a=" + std::string(Server::kMaxHeadBytes / 2, 'x')), StartsWith("HTTP/1.1 200"));
+  EXPECT_THAT(ask("GET / HTTP/1.0\r\nCookie: a=" + std::string(2 * Server::kMaxHeadBytes, 'x')), StartsWith("HTTP/1.1 431"));
   admitted = false;
-  EXPECT_EQ(ask("GET / HTTP/1.1"), "");
+  EXPECT_EQ(ask("GET / HTTP/1.0"), "");
 }
 
 TEST_F(HttpServer, SlowClientsDelayNoOther) {
   for (std::size_t i = 0; i < 3 * Server::kMaxClients; ++i) begin(i % 2 == 0 ? "" : "GET / HT");
-  const int slow_reader = begin("GET /huge HTTP/1.1\r\n\r\n");
-  EXPECT_THAT(ask("GET / HTTP/1.1"), StartsWith("HTTP/1.1 200"));
+  const int slow_reader = begin("GET /huge HTTP/1.0\r\n\r\n");
+  EXPECT_THAT(ask("GET / HTTP/1.0"), StartsWith("HTTP/1.1 200"));
   EXPECT_EQ(finish(sockets.front()), "");
   EXPECT_GT(finish(slow_reader).size(), kHuge);
 }
 
-TEST_F(HttpServer, DoesNotShareItsPort) { EXPECT_FALSE(Server::open({"127.0.0.1", server->port()}, echo).has_value()); }
+TEST_F(HttpServer, IdleServerWakesNobody) {
+  EXPECT_THAT(ask("GET / HTTP/1.0"), StartsWith("HTTP/1.1 200"));
+  begin("GET / HT");
+  for (int round = 0; serve_if_ready(200); ++round) ASSERT_LT(round, 10);
+}
+
+TEST_F(HttpServer, DoesNotShareItsPort) {
+  EXPECT_EQ(Server::open({"127.0.0.1", server->port()}, echo).error_or(""), "Address already in use");
+}
 
 TEST(ListenEndpoint, IsLoopbackUnlessItSaysOtherwise) {
   EXPECT_EQ(to_text(listen_endpoint("9187").value()), "127.0.0.1:9187");
