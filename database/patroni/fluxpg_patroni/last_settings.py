@@ -1,4 +1,4 @@
-"""Starts PostgreSQL without the settings that it refuses. Each of these gets the last value that worked.
+"""Starts PostgreSQL with the last settings that worked if it refuses the new ones.
 
 The last working settings are kept in the data directory, so each clone knows them, too. Every start tries the wanted ones first.
 fluxpgd shows the report beside PostgreSQL's socket that tells of a refusal.
@@ -7,13 +7,12 @@ Clients can write into PostgreSQL's log, so it is never read. The evidence is a 
 """
 import contextlib
 import functools
-import itertools
 import json
 import logging
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import psycopg2
 from fluxpg import contract
@@ -21,14 +20,17 @@ from fluxpg.common import report
 from fluxpg.contract import REFUSED_SETTINGS
 
 from . import auto_conf, scratch_server
-from .setting_files import Settings, Undo, after, entries, json_object, of_users, read, undos_towards, write
+from .setting_files import Changes, Settings, after, changes_towards, entries, json_object, of_users, read, safe, write
 
 logger = logging.getLogger(__name__)
 
 MEMORY = "fluxpg-settings.json"
 SERVER_MESSAGES = Path(contract.SERVER_MESSAGES)
 
-Refused = dict[Undo, str]  # with PostgreSQL's errors
+
+class Fallback(NamedTuple):
+    error: str  # why PostgreSQL refuses the wanted settings
+    changes: Changes  # these lead from the wanted settings to working ones
 
 
 def _as_text(parameters: Any) -> Settings:
@@ -46,28 +48,25 @@ def _notice(config: Any) -> Path:
     return Path(config["parameters"].get("unix_socket_directories") or config["data_dir"]) / REFUSED_SETTINGS
 
 
-def _tell(notice: Path, refused: Refused, wanted: Settings) -> None:
+def _tell(notice: Path, fallback: Fallback, wanted: Settings) -> None:
     """The details are for parameters(). They are packed, because their texts need not be UTF-8."""
-    if not refused:
-        return notice.unlink(missing_ok=True)
-    line = ", ".join(undo.name for undo in refused) + ": " + "; ".join(dict.fromkeys(refused.values()))
-    details = {"wanted": of_users(wanted), "used": of_users(after(wanted, refused)),
-               "errors": {undo.name: error for undo, error in refused.items()}}
+    line = f"{fallback.error.rstrip('.')}. The changes of these settings are not in effect: {', '.join(fallback.changes)}"
+    details = {"wanted": of_users(wanted), "changes": fallback.changes}
     condition = report.Condition("settings-refused", "", "".join(letter if letter.isprintable() else " " for letter in line))
     write(notice, json.dumps(report.Report([condition]).fields() | {"details": json.dumps(details)}))
 
 
 def parameters(config: Any) -> Any:
-    """Those of Patroni's section `postgresql`. A refused one keeps its last working value for as long as it is unchanged."""
+    """Those of Patroni's section `postgresql`. A fallback lasts until the user changes one of the settings that it has put back."""
     scratch_server.remove_abandoned()  # a Patroni that was killed comes here first, even if it need not start PostgreSQL
     wanted, notice = _as_text(_wanted(config)), _notice(config)
     told = json_object(json_object(read(notice)).get("details", ""))
-    errors = told.get("errors", {})
-    refused = {Undo(name, told["used"].get(name)): error for name, error in errors.items() if wanted.get(name) == told["wanted"].get(name)}
-    if not refused or len(refused) < len(errors):
-        with contextlib.suppress(OSError):
-            _tell(notice, refused, wanted)
-    return after(wanted, refused) if refused else _wanted(config)
+    changes = told.get("changes", {})
+    if changes and all(wanted.get(name) == told["wanted"].get(name) for name in changes):
+        return after(wanted, changes)
+    with contextlib.suppress(OSError):
+        notice.unlink(missing_ok=True)
+    return _wanted(config)
 
 
 def refusal(postgresql: Any) -> str:
@@ -75,33 +74,18 @@ def refusal(postgresql: Any) -> str:
     return "; ".join(each.text for each in report.read(_notice(postgresql.config._config)).conditions)
 
 
-def _fewest(undos: list[Undo], error_after: Callable[[list[Undo]], str]) -> Refused:
-    """The fewest undos that end an error, or none if all of them do not."""
-    for undo in undos:
-        if not error_after([undo]):
-            return {undo: error_after([])}
-    if error_after(undos):
-        return {}
-    while True:
-        # Two settings may work only together.
-        rests = ([undo for undo in undos if undo not in kept] for size in (1, 2) for kept in itertools.combinations(undos, size))
-        if not (fewer := next((rest for rest in rests if not error_after(rest)), None)):
-            return {undo: error_after([other for other in undos if other != undo]) for undo in undos}
-        undos = fewer
-
-
-def _named(undos: list[Undo], server_messages: str) -> Refused:
-    """The setting that the postmaster or the startup process has named in its last words."""
+def _error_that_names(names: Iterable[str], server_messages: str) -> str:
+    """The last words of the postmaster or the startup process, if they name one of these settings."""
+    # A name such as fsync is also an ordinary word.
+    patterns = [rf"(?<![\w/.]){re.escape(name)}(?![\w/])" if "_" in name else f'"{re.escape(name)}"' for name in names]
     for said in map(json_object, server_messages.split("\n")):
-        if re.search("out of (shared )?memory|could not map", said.get("message", "")):
+        if said.get("process") not in ("postmaster", "startup") or said.get("severity") not in ("FATAL", "PANIC"):
+            continue
+        if re.search("out of (shared )?memory|could not map", said["message"]):
             continue  # the hint names settings, but clients or the host may have taken the memory
-        if said.get("process") in ("postmaster", "startup") and said.get("severity") in ("FATAL", "PANIC"):
-            for undo in undos:
-                name = re.escape(undo.name)
-                # A name such as fsync is also an ordinary word.
-                if re.search(rf"(?<![\w/.]){name}(?![\w/])" if "_" in name else f'"{name}"', f"{said['message']} {said['hint']}", re.I):
-                    return {undo: said["message"]}
-    return {}
+        if any(re.search(pattern, f"{said['message']} {said['hint']}", re.I) for pattern in patterns):
+            return str(said["message"])
+    return ""
 
 
 class _Start:
@@ -119,25 +103,30 @@ class _Start:
         self._last = self._defaults | remembered | entries(str(memory.get("alter_system", "")))
 
     def run(self) -> bool | None:
-        refused: Refused = {}
-        while True:
-            self._use(refused)
-            heard = read(SERVER_MESSAGES)
-            started = self._start()
-            if started and self._lets_patroni_in():
-                with contextlib.suppress(OSError):  # a full disk
-                    self._remember()
-                return started
-            if not (more := self._find_refused(refused, read(SERVER_MESSAGES).removeprefix(heard))):
-                break
-            for undo, error in more.items():
-                logger.warning("PostgreSQL refuses %s, so it is started without that change: %s", undo.name, error)
-            if self._postgresql.is_running():
-                self._postgresql.stop("fast", block_callbacks=True, checkpoint=False)
-            refused |= more
-        if refused and not self._postgresql.is_running():
-            self._use({})
+        heard = read(SERVER_MESSAGES)
+        started, works = self._try(None)
+        if works:
+            return started
+        fallback = self._find_fallback(read(SERVER_MESSAGES).removeprefix(heard))
+        if not fallback or self._is_cancelled():
+            return started
+        logger.warning("PostgreSQL refuses its settings, so it is started with the last ones that worked: %s", fallback.error)
+        if self._postgresql.is_running():
+            self._postgresql.stop("fast", block_callbacks=True, checkpoint=False)
+        started, works = self._try(fallback)
+        if not works and not self._postgresql.is_running():
+            self._use(None)  # something else keeps it from starting
         return started
+
+    def _try(self, fallback: Fallback | None) -> tuple[bool | None, bool]:
+        """Returns the result of Patroni's start, and whether PostgreSQL works."""
+        self._use(fallback)
+        started = self._start()
+        works = bool(started) and self._lets_patroni_in()
+        if works:
+            with contextlib.suppress(OSError):  # a full disk
+                self._remember()
+        return started, works
 
     def _lets_patroni_in(self) -> bool:
         """A library that each session loads does not keep the server from starting."""
@@ -150,39 +139,46 @@ class _Start:
     def _is_cancelled(self) -> bool:
         return bool(self._postgresql.cancellable.is_cancelled or self._task and self._task.is_cancelled)
 
-    def _find_refused(self, known: Refused, server_messages: str) -> Refused:
-        undos = [undo for undo in undos_towards(self._last, self._wanted) if all(undo.name != other.name for other in known)]
-        if not undos or self._postgresql.bootstrapping or self._is_cancelled():
-            return {}
+    def _find_fallback(self, server_messages: str) -> Fallback | None:
+        """None: nothing shows that the settings are at fault."""
+        changes = changes_towards(self._last, self._wanted)
+        if not changes or self._postgresql.bootstrapping or self._is_cancelled():
+            return None
         if self._task:
             with self._task:
                 self._task.result = None  # so that Patroni can still cancel the next attempt if this node loses the leader key
         try:
-            found = self._ask_scratch_server(undos)
-        except (scratch_server.NoAnswer, OSError) as error:
-            logger.warning("The scratch server cannot tell whether a setting is at fault: %s", error)
-            found = {}
-        if not found and not self._postgresql.is_running():  # some refusals depend on the data
-            found = _named(undos, server_messages)
-        return {} if self._is_cancelled() else found
+            if fallback := self._ask_scratch_server(changes):
+                return fallback
+        except (scratch_server.NoAnswer, OSError) as failure:
+            logger.warning("The scratch server cannot tell whether a setting is at fault: %s", failure)
+        if self._postgresql.is_running():
+            return None
+        error = _error_that_names(changes, server_messages)  # some refusals depend on the data
+        return Fallback(error, changes) if error else None
 
-    def _ask_scratch_server(self, undos: list[Undo]) -> Refused:
+    def _ask_scratch_server(self, to_last: Changes) -> Fallback | None:
+        # A remembered value may no longer work either, such as a library that a new image lacks.
+        to_defaults = {name: safe(name, self._defaults.get(name)) for name in to_last}
         with scratch_server.created(self._postgresql, self._is_cancelled) as server:
-            def error_after(some: list[Undo]) -> str:
-                return server.error(after(self._used, some))
+            error = server.error(self._wanted)
+            if not error:
+                return None
+            for changes in (to_last, to_defaults):
+                if not server.error(after(self._wanted, changes)):
+                    return Fallback(error, changes)
+        return None
 
-            if not error_after([]):
-                return {}
-            # A remembered value may no longer work either, such as a library that a new image lacks.
-            to_defaults = [undo._replace(value=self._defaults.get(undo.name)) for undo in undos]
-            return _fewest(undos, error_after) or _fewest(to_defaults, error_after)
-
-    def _use(self, refused: Refused) -> None:
-        self._used = after(self._wanted, refused)
-        had_fallen_back = self._notice.exists()
-        _tell(self._notice, refused, self._wanted)
-        if had_fallen_back or refused:
-            self._postgresql.config.setup_server_parameters()
+    def _use(self, fallback: Fallback | None) -> None:
+        if fallback:
+            self._used = after(self._wanted, fallback.changes)
+            _tell(self._notice, fallback, self._wanted)
+        elif self._notice.exists():
+            self._used = self._wanted
+            self._notice.unlink(missing_ok=True)
+        else:
+            return
+        self._postgresql.config.setup_server_parameters()
 
     def _remember(self) -> None:
         if _as_text(_wanted(self._postgresql.config._config)) != self._wanted:

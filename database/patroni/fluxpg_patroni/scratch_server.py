@@ -56,7 +56,6 @@ class ScratchServer:
         self._real_one_runs = bool(postgresql.is_running())
         self._login = {name: value for name, value in postgresql.connection_pool.conn_kwargs.items()
                        if name in ("user", "password", "options") and value}
-        self._answers: dict[str, str] = {}
 
     def create(self) -> None:
         segment = int(self._postgresql.controldata().get("Bytes per WAL segment", 16 << 20)) >> 20  # the limits for WAL depend on it
@@ -69,9 +68,7 @@ class ScratchServer:
 
     def error(self, settings: Settings) -> str:
         """Why PostgreSQL refuses these settings. Empty: it starts with them, and lets Patroni log in."""
-        if repr(settings) not in self._answers:
-            self._answers[repr(settings)] = self._ask(settings).replace(str(self._data), str(self._real))
-        return self._answers[repr(settings)]
+        return self._ask(settings).replace(str(self._data), str(self._real))
 
     def _ask(self, settings: Settings) -> str:
         options = {**self._configure(settings), **FIXED, **(BESIDE_A_SERVER if self._real_one_runs else {})}

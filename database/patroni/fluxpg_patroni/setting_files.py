@@ -1,15 +1,16 @@
-"""The settings that a user can change, the files that hold them, and how a single one is undone."""
+"""The settings that a user can change, the files that hold them, and the way back to earlier ones."""
 import contextlib
 import json
 import os
 import re
-from collections.abc import Iterable
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 Settings = dict[str, str]  # with names in lower case
+Changes = dict[str, str | None]  # None removes the setting
 
-OF_THE_NODE = re.compile(r"archive_(mode|command)|ssl|ssl_(cert|key)_file|unix_socket_directories")  # no user chooses these parameters
+# No user chooses these parameters.
+OF_THE_NODE = re.compile(r"archive_(mode|command)|password_encryption|ssl|ssl_(cert|key)_file|unix_socket_directories")
 LINE = re.compile(r"\s*(?:(?P<name>[^\W\d][\w.$]*)(?:\s*=\s*|\s+|(?='))(?P<value>'(?:[^'\\]|\\.|'')*'|[^\s'#=]+)\s*)?(?:#.*)?")
 ESCAPE = re.compile(r"''|\\([0-7]{1,3}|.)")
 # The user may have taken a weak value back with a reload, which the memory of the last start does not know. So these settings go back
@@ -66,22 +67,17 @@ def safe(name: str, value: str | None) -> str | None:
     return value if value is None or name not in SAFE or value.lower() in SAFE[name] else SAFE[name][0]
 
 
-class Undo(NamedTuple):
-    name: str
-    value: str | None  # None removes the setting
-
-
 def of_users(settings: Settings) -> Settings:
     return {name: value for name, value in settings.items() if not OF_THE_NODE.fullmatch(name)}
 
 
-def after(settings: Settings, undos: Iterable[Undo]) -> Settings:
-    changed = settings | {undo.name: undo.value for undo in undos}
-    return {name: value for name, value in changed.items() if value is not None}
+def after(settings: Settings, changes: Changes) -> Settings:
+    return {name: value for name, value in (settings | changes).items() if value is not None}
 
 
-def undos_towards(last: Settings, wanted: Settings) -> list[Undo]:
-    """One for each setting that differs."""
+def changes_towards(last: Settings, wanted: Settings) -> Changes:
+    """One for each setting that differs. A value that protects data stays, because PostgreSQL accepts all of those."""
     now, then = of_users(wanted), of_users(last)
     changed = (name for name in sorted(now | then) if now.get(name) != then.get(name))
-    return [Undo(name, value) for name in changed if (value := safe(name, then.get(name))) != now.get(name)]
+    changed = (name for name in changed if now.get(name, "").lower() not in SAFE.get(name, ()))
+    return {name: value for name in changed if (value := safe(name, then.get(name))) != now.get(name)}

@@ -68,7 +68,7 @@ old=$(head -1 {PGDATA}/postmaster.pid); kill -KILL $old
 until new=$(head -1 {PGDATA}/postmaster.pid 2> /dev/null) && [ "${{new:-$old}}" != $old ]; do :; done; kill -KILL $new"""
 
 
-def test_only_a_refused_setting_is_undone(cluster):
+def test_only_a_refusal_brings_the_last_settings_back(cluster):
     primary, (a, _) = cluster.primary(), cluster.standbys()
     edit_config(a, work_mem="77MB")
     a.exec("timeout", "120", "sh", "-c", KILL_TWO_POSTMASTERS)
@@ -89,7 +89,7 @@ def test_only_a_refused_setting_is_undone(cluster):
     change("shared_preload_libraries=no_such_library", "SELECT bool_or(pending_restart) FROM pg_settings", True)
     restart()
     assert primary.sql("SHOW synchronous_commit") == "on"
-    wait_for_condition(a, "settings-refused", primary.name, 'shared_preload_libraries: could not access file "no_such_library"')
+    wait_for_condition(a, "settings-refused", primary.name, 'could not access file "no_such_library"', "shared_preload_libraries")
     change("temp_buffers=9MB", "SHOW temp_buffers", "9MB")
 
 

@@ -10,7 +10,7 @@ from unittest import mock
 
 import psycopg2
 from fluxpg_patroni import last_settings
-from settings_stage import NO_LIBRARY, SettingsStage, scratch_folders
+from settings_stage import SettingsStage, scratch_folders
 from stage import BIN, until
 
 
@@ -80,9 +80,11 @@ class Evidence(SettingsStage):
         self.a.postgresql.pgcommand = lambda name: f"{BIN}/{name}" + "-with-module" * (name == "postgres")
         self.a.patroni.config._local_configuration["postgresql"]["parameters"]["log_min_messages"] = "fatal"  # the module hears only these
         self.a.sql("SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 6) n")
-        self.set_for_all(max_replication_slots=4, work_mem="9MB", shared_preload_libraries=NO_LIBRARY)
-        self.assertIn("too many replication slots", self.restart_refuses("max_replication_slots", "shared_preload_libraries"))
-        self.assert_shows(max_replication_slots="10", work_mem="9MB")
+        self.set_for_all()
+        self.restart_refuses()
+        self.set_for_all(max_replication_slots=4, work_mem="9MB")
+        self.assertIn("too many replication slots", self.restart_refuses("max_replication_slots", "work_mem"))
+        self.assert_shows(max_replication_slots="10", work_mem="4MB")
 
         self.set_for_all(timezone="Nowhere/Land")
         self.a.crash()
@@ -91,18 +93,13 @@ class Evidence(SettingsStage):
         self.assertEqual(self.notices(), [])
 
 
-class Search(unittest.TestCase):
-    def test_settings_that_work_only_together_stay(self):
-        def error_after(undone):
-            return "refused" * (not {"bad", "worse"} <= set(undone) or ("key" in undone) != ("certificate" in undone))
-        self.assertEqual(list(last_settings._fewest(["bad", "certificate", "key", "worse"], error_after)), ["bad", "worse"])
-
+class ServerMessages(unittest.TestCase):
     def test_only_last_words_of_the_server_name_a_setting(self):
-        undos = [last_settings.Undo(name, None) for name in ("fsync", "wal_level", "work_mem")]
+        names = ("fsync", "wal_level", "work_mem")
         for process, severity, message, named in [
-                ("startup", "FATAL", 'slot exists, but "wal_level" < "logical"', ["wal_level"]), ("patroni", "FATAL", "wal_level", []),
-                ("walreceiver", "FATAL", "wal_level", []), ("postmaster", "LOG", "wal_level", []),
-                ("startup", "PANIC", "could not fsync file", []), ("postmaster", "FATAL", "maintenance_work_mem", []),
-                ("startup", "FATAL", "out of shared memory: increase work_mem", [])]:
+                ("startup", "FATAL", 'slot exists, but "wal_level" < "logical"', True), ("patroni", "FATAL", "wal_level", False),
+                ("walreceiver", "FATAL", "wal_level", False), ("postmaster", "LOG", "wal_level", False),
+                ("startup", "PANIC", "could not fsync file", False), ("postmaster", "FATAL", "maintenance_work_mem", False),
+                ("startup", "FATAL", "out of shared memory: increase work_mem", False)]:
             line = json.dumps({"process": process, "severity": severity, "message": message, "hint": ""})
-            self.assertEqual([undo.name for undo in last_settings._named(undos, f"a torn line\n{line}\n")], named, line)
+            self.assertEqual(last_settings._error_that_names(names, f"a torn line\n{line}\n"), message if named else "", line)

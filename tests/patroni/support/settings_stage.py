@@ -34,9 +34,10 @@ class SettingsStage(Stage):
         return [report.read(file).conditions[0].text for file in sorted(self.data.glob("refused-*"))]
 
     def restart_refuses(self, *names):
+        """`names`: all settings whose changes must not be in effect afterwards."""
         restarted, answer = self.a.ha.restart({})
         self.assertTrue(self.a.postgresql.is_running(), answer)
-        blamed = [name for notice in self.notices() for name in notice.partition(":")[0].split(", ")]
+        blamed = [name for notice in self.notices() for name in notice.rpartition(": ")[2].split(", ")]
         self.assertEqual((restarted, sorted(blamed)), (not names, sorted(names)), answer)
         return answer
 
