@@ -3,7 +3,7 @@ import contextlib
 import socket
 import threading
 import time
-from typing import Any, Iterable
+from typing import Any
 
 CONNECT_TIMEOUT = 2  # seconds
 VOTE_WAITS = 0.3  # for a callback that is under way. A candidate that nobody has reached asks again.
@@ -31,14 +31,6 @@ class Callbacks:
         if not self._has_reached(node):
             self.start(node).join(within)
         return self._has_reached(node)
-
-    def blame_this_node(self, statuses: Iterable[Any]) -> bool:
-        """True if each voter that has answered says that it cannot reach this node. A voter of 0.5.0 does not say."""
-        voters = [status for status in statuses if status.reachable]
-        if any(voter.data.get("reaches_candidate", True) for voter in voters):
-            return False
-        # If two nodes cannot reach each other, their link is cut, and that says nothing about either.
-        return any(self.reaches(voter.member, CONNECT_TIMEOUT) for voter in voters)
 
     def _has_reached(self, node: Any) -> bool:
         return time.monotonic() < self._reached_until.get(node.name, 0)

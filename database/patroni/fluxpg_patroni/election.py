@@ -1,182 +1,223 @@
-"""Keeps a leader race from waiting for absent nodes, for the next loop, or for one request after the other."""
-import concurrent.futures
-import contextlib
-import logging
-import threading
-import time
-import urllib.parse
-from typing import Any, Callable, Iterator
+"""Decides whether this node may take the free leader key. Nothing here reads a clock or talks to a server: race.py does that.
 
-import urllib3
+docs/internals/protocols/failover.md explains the rules, and the process Race in simulation/model/failover.pml checks them.
+"""
+import enum
+from typing import Collection, Mapping, NamedTuple
 
-from . import callbacks, standing
-
-logger = logging.getLogger(__name__)
+from . import standing
+from .standing import Standing, Standings
 
 ABSENCE_LASTS = 10  # seconds. If the others have elected no leader by then, they may need the absent nodes.
-HURRY_LASTS = 30
-QUICK_LOOP = 0.5
-HEAD_START = 2  # of the candidate of a switchover
 
 
-class Since:
-    """Tells for how long a value has been the same."""
-
-    def __init__(self) -> None:
-        self._value: object = None
-        self._changed = time.monotonic()
-
-    def age(self, value: object) -> float:
-        if value != self._value:
-            self._value, self._changed = value, time.monotonic()
-        return time.monotonic() - self._changed
+class Sync(NamedTuple):
+    """The key /sync."""
+    listed: Collection[str] = ()  # its leader and its standbys
+    quorum: int = 0  # a winner needs one vote more than this, and may count its own
+    absent: Collection[str] = ()
 
 
-class Election:
-    def __init__(self, ha: Any) -> None:
-        self._ha = ha
-        self._sync, self._undecided = Since(), Since()
-        self._race = Since()
-        self._has_raced = False
-        self._followed: object = None
-        self.callbacks = callbacks.Callbacks()
-
-    def left_out(self) -> tuple[str, ...]:
-        """The nodes that neither vote nor stand now."""
-        sync = self._ha.cluster.sync
-        return tuple(sync.absent) if self._sync.age(sync.version) < ABSENCE_LASTS else ()
-
-    def _age(self) -> float:
-        last_leader = self._ha.old_cluster.leader
-        # Without synchronous replication, only the last leader key tells one race from the next.
-        return self._race.age((self._ha.cluster.sync.version, last_leader and last_leader.version))
-
-    def gives_way(self) -> bool:
-        """True while nodes with a better standing go first. The candidate of a switchover never waits for them."""
-        ha = self._ha
-        is_named = ha.cluster.failover and ha.cluster.failover.candidate == ha.state_handler.name
-        return self._age() < standing.OTHERS_GO_FIRST and not is_named
-
-    def stands_back(self) -> bool:
-        """True if its standing keeps this node out of the race for now. It still votes."""
-        ha = self._ha
-        name = ha.state_handler.name
-        if self.gives_way() and standing.lets_others_go_first(name, ha.patroni.tags, ha.cluster.sync):
-            logger.info("The synchronous standbys go first in this election")
-            return True
-        if standing.must_not_lead(name, ha.patroni.tags, ha.cluster, may_still_start=self._age() < standing.STARTS_WITHIN):
-            logger.info("This node does not stand, because the other nodes cannot reach it")
-            return True
-        return False
-
-    def question(self) -> str | None:
-        """The endpoint at which this node asks others for their status. In a race it asks for a callback, too."""
-        if not self._ha.cluster.is_unlocked():
-            return None
-        return "patroni?" + urllib.parse.urlencode({"candidate": self._ha.state_handler.name})
-
-    def awaits_callback(self, statuses: list[Any]) -> bool:
-        """True while no voter could follow this node. Later its standing decides, which rests on more evidence."""
-        return self._age() < standing.IS_KNOWN_WITHIN and self.callbacks.blame_this_node(statuses)
-
-    def loses_tie(self, rival_tags: dict[str, Any]) -> bool:
-        return standing.of(rival_tags) < standing.of(self._ha.patroni.tags) and self.gives_way()
-
-    def hurries(self) -> bool:
-        """True if this standby could win a race, or has won and must try its promotion again."""
-        ha, postgresql = self._ha, self._ha.state_handler
-        undecided = (ha.cluster.is_unlocked() or ha.has_lock(False)) and (postgresql.state, postgresql.role) == ("running", "replica")
-        self._has_raced = undecided
-        return self._undecided.age(undecided) < HURRY_LASTS and bool(undecided) and not ha.is_paused()
-
-    def patience(self) -> urllib3.Timeout:
-        """A busy voter gets more time if it has just promised, or if a race has had no winner. A dead one fails to connect."""
-        needed = self.left_out() or (self._ha.cluster.is_unlocked() and self._has_raced)
-        return urllib3.Timeout(connect=2, read=8 if needed else 2)
-
-    def meets_new_leader(self) -> bool:
-        """True once for each leader."""
-        leader = self._ha.cluster.leader
-        before, self._followed = self._followed, leader and leader.version
-        return bool(leader) and before != self._followed
+class Node(NamedTuple):
+    """What this node knows about itself, or what another one has answered."""
+    name: str
+    standing: Standing = Standing.VOTER
+    priority: int = 1  # Patroni's tag failover_priority
+    timeline: int = 0  # 0: unknown
+    lsn: int = 0  # the end of the WAL on its disk. 0: unknown
+    is_primary: bool = False
+    may_receive: bool = False  # from the old primary, so its position can still grow
+    may_lead: bool = True  # Patroni's tag nofailover and its watchdog allow it
+    reaches_candidate: bool = True  # it can connect to this node's PostgreSQL
 
 
-class MemberKey:
-    """A standby does not wait for its member key and its lease. A newer value never arrives before an older one."""
-
-    def __init__(self, ha: Any) -> None:
-        self._ha = ha
-        self._writer = concurrent.futures.ThreadPoolExecutor(1)
-        self._writes: list[concurrent.futures.Future[None]] = []
-
-    def write(self, data: dict[str, Any]) -> bool:
-        dcs = self._ha.dcs
-        self._writes = [write for write in self._writes if not write.cancel() and not write.done()]
-        if dcs._client.is_patient():
-            self._writes.append(self._writer.submit(self._renew_and_write, dcs, data))
-            return True
-        concurrent.futures.wait(self._writes)
-        return bool(dcs.touch_member(data))
-
-    @staticmethod
-    def _renew_and_write(dcs: Any, data: dict[str, Any]) -> None:
-        try:
-            dcs.retry(dcs._do_refresh_lease, True)
-            dcs.touch_member(data)
-        except Exception as error:  # the next loop tries again
-            logger.error("The member key was not renewed: %r", error)
+class Facts(NamedTuple):
+    me: Node
+    sync: Sync
+    last_leader: str | None
+    is_synchronous: bool  # /sync is in use
+    needs_votes: bool  # and synchronous_mode is "quorum"
+    is_named: bool = False  # this node is the candidate of `patronictl switchover` or `failover`
+    is_switchover: bool = False
+    is_paused: bool = False
+    rivals: Standings = {}  # the nodes that could lead
+    running_rivals: Standings = {}
+    # Each of the following costs time, so it is only found out when decide() asks for it.
+    has_looked: bool = False  # at its own WAL receiver and position
+    lags: bool = False  # by more than maximum_lag_on_failover or check_timeline allow
+    race_age: float = 0  # seconds
+    sync_age: float = 0
+    answers: list[Node] | None = None
+    silent: Collection[str] = ()  # the nodes that were asked in vain
+    is_decided: bool = False  # another node has taken the key meanwhile
+    reaches_a_voter: bool | None = None
+    published: Mapping[str, tuple[int, int]] | None = None  # the timeline and LSN of each vote for this revision of /sync
 
 
-def unless_beaten(cache: Any, txn: dict[str, Any], send: Callable[[], dict[str, Any]]) -> dict[str, Any] | None:
-    """Returns etcd's answer to an attempt at the leader key, or None once another node has it and the attempt can no longer succeed."""
-    def is_beaten() -> bool:
-        expected = txn["compare"][1]
-        rewritten = int((cache.get(expected["key"]) or {}).get("mod_revision", 0)) > int(expected["mod_revision"])
-        return rewritten and (cache.get(cache._leader_key) or {}).get("value") not in (None, cache._name)
+class Question(enum.Enum):
+    OWN_POSITION = enum.auto()
+    ANSWERS = enum.auto()
+    LINKS_TO_VOTERS = enum.auto()
+    PUBLISHED_VOTES = enum.auto()
 
-    if not cache:
-        return send()
-    sender = concurrent.futures.ThreadPoolExecutor(1)
-    answer = sender.submit(send)
-    sender.shutdown(wait=False)
-    while not is_beaten():
-        if concurrent.futures.wait([answer], 0.02).done:
-            return None if is_beaten() else answer.result()
+
+class Action(enum.Enum):
+    TAKE_KEY = "takes the leader key"
+    RETRY = "does not take the leader key yet"
+    FOLLOW = "does not take the leader key"
+
+
+class Reason(enum.Enum):
+    STILL_PRIMARY = "it still runs as the primary"
+    REPLACED = "/sync names another primary"
+    ORDERED = "an operator has named it"
+    RECEIVES = "it may still confirm commits"
+    NO_POSITION = "the end of its WAL is unknown"
+    LAGS = "its WAL position or timeline is too far behind"
+    ABSENT = "/sync names it as absent"
+    OTHERS_GO_FIRST = "the synchronous standbys go first"
+    UNREACHABLE = "the other nodes cannot reach it"
+    DECIDED = "another node has won"
+    NO_CALLBACK = "no voter can connect to its PostgreSQL"
+    PRIMARY_ALIVE = "a primary is still alive"
+    OTHER_IS_AHEAD = "another node is ahead"
+    BETTER_STANDING = "a node with the same WAL has a better standing"
+    HIGHER_PRIORITY = "a node with the same WAL has a higher priority"
+    NO_OBJECTION = "no node objects"
+    LAST_LEADER = "it was the last primary, and no node is ahead"
+    ENOUGH_VOTES = "it has enough votes"
+    TOO_FEW_VOTES = "it has too few votes"
+
+
+class Verdict(NamedTuple):
+    action: Action
+    reason: Reason
+    nodes: tuple[str, ...] = ()  # the node that objects, or those that have voted
+
+
+def decide(facts: Facts) -> Verdict | Question:
+    """Returns a question if the verdict depends on a fact that is still missing."""
+    me, sync = facts.me, facts.sync
+
+    # A running primary has all of its commits, unless it was replaced. A promotion writes /sync before anything else.
+    if me.is_primary:
+        if me.name in sync.absent:
+            return Verdict(Action.FOLLOW, Reason.ABSENT)
+        if facts.is_synchronous and me.name != facts.last_leader:
+            return Verdict(Action.FOLLOW, Reason.REPLACED)
+        return Verdict(Action.TAKE_KEY, Reason.STILL_PRIMARY)
+
+    # The candidate of a switchover needs the same votes as any other. That of `patronictl failover` skips them.
+    must_be_elected = facts.is_switchover and facts.needs_votes and not facts.is_paused
+    if facts.is_named and not must_be_elected:
+        return Verdict(Action.TAKE_KEY, Reason.ORDERED)
+
+    # A standby stands only with a position that is known, and that cannot grow any more.
+    if not facts.has_looked:
+        return Question.OWN_POSITION
+    if refusal := _refusal_to_stand(facts):
+        return refusal
+
+    if facts.is_decided:
+        return Verdict(Action.FOLLOW, Reason.DECIDED)
+    if facts.answers is None:
+        return Question.ANSWERS
+
+    # No voter could follow this node. If it reaches none of them either, the links are cut, and that says nothing about it.
+    # After a while its standing decides instead, which rests on more evidence.
+    is_unreached = bool(facts.answers) and not any(other.reaches_candidate for other in facts.answers)
+    if is_unreached and facts.race_age < standing.IS_KNOWN_WITHIN:
+        if facts.reaches_a_voter is None:
+            return Question.LINKS_TO_VOTERS
+        if facts.reaches_a_voter:
+            return Verdict(Action.RETRY, Reason.NO_CALLBACK)
+
+    # One objection ends the race. A listed node votes if it is not ahead, and can confirm no further commit.
+    votes = [me.name] if me.name in sync.listed else []
+    otherwise = Action.FOLLOW
+    heard = [other for other in facts.answers if other.may_lead and not (other.is_primary and other.name in sync.absent)]
+    for other in heard:
+        if objection := _objection(other, facts):
+            return Verdict(otherwise, objection, (other.name,))
+        if _is_ahead(other, me):
+            continue
+        if facts.needs_votes and other.may_receive:
+            otherwise = Action.RETRY  # it votes as soon as it has stopped its receiver
+        elif other.lsn and other.name in sync.listed:
+            votes.append(other.name)
+
+    if not facts.needs_votes:
+        return Verdict(Action.TAKE_KEY, Reason.NO_OBJECTION)
+    if len(votes) <= sync.quorum and me.name == facts.last_leader and not any(_is_ahead(other, me) for other in heard):
+        return Verdict(Action.TAKE_KEY, Reason.LAST_LEADER)
+
+    # A vote in a member key is as good as a late answer. The voter saw no leader at this revision of /sync, and had stopped receiving.
+    # It receives again only from a new leader, who writes /sync. If it is ahead, it cannot object, because it may have died since.
+    silent = [name for name in facts.silent if name in sync.listed]
+    if len(votes) <= sync.quorum and silent:
+        if facts.published is None:
+            return Question.PUBLISHED_VOTES
+        votes += [name for name, position in facts.published.items() if name in silent and position <= (me.timeline, me.lsn)]
+
+    # Any quorum + 1 of the listed nodes include one that has each acknowledged commit.
+    if len(votes) > sync.quorum:
+        return Verdict(Action.TAKE_KEY, Reason.ENOUGH_VOTES, tuple(votes))
+    return Verdict(otherwise, Reason.TOO_FEW_VOTES, tuple(votes))
+
+
+def left_out(absent: Collection[str], sync_age: float) -> Collection[str]:
+    """The nodes that neither vote nor stand now."""
+    return absent if sync_age < ABSENCE_LASTS else ()
+
+
+def _refusal_to_stand(facts: Facts) -> Verdict | None:
+    me, sync = facts.me, facts.sync
+    if me.may_receive:
+        return Verdict(Action.RETRY, Reason.RECEIVES)
+    if not me.lsn:
+        return Verdict(Action.FOLLOW, Reason.NO_POSITION)
+    if facts.lags:
+        return Verdict(Action.FOLLOW, Reason.LAGS)
+    if me.name in left_out(sync.absent, facts.sync_age):
+        return Verdict(Action.FOLLOW, Reason.ABSENT)
+    # Without synchronous replication nobody waits, because only the node with the most WAL can win.
+    is_outside = bool(sync.listed) and me.name not in sync.listed
+    if is_outside and me.standing != Standing.VOTER and _gives_way(facts):
+        return Verdict(Action.FOLLOW, Reason.OTHERS_GO_FIRST)
+    # A node that has lost its database stays in /sync, so one that is down counts only for a while.
+    rivals = facts.rivals if facts.race_age < standing.STARTS_WITHIN else facts.running_rivals
+    if standing.must_not_lead(me.name, me.standing, rivals):
+        return Verdict(Action.FOLLOW, Reason.UNREACHABLE)
     return None
 
 
-def unless_decided(dcs: Any, ask: Callable[[list[Any]], list[Any]], voters: list[Any]) -> list[Any] | None:
-    """Returns the voters' answers, or None as soon as a node has taken the leader key."""
-    cache = dcs._client._kv_cache
-    answers: list[list[Any]] = []
-    thread = threading.Thread(target=lambda: answers.append(ask(voters)), daemon=True)
-    thread.start()
-    while not cache.get(cache._leader_key):
-        if not thread.is_alive():
-            return answers[0]
-        thread.join(0.02)
+def _objection(other: Node, facts: Facts) -> Reason | None:
+    me, was_leader = facts.me, other.name == facts.last_leader
+    if other.is_primary:
+        return Reason.PRIMARY_ALIVE
+    if _is_ahead(other, me):
+        # The votes of the others decide against a node that does not stand, and against the last primary's unconfirmed WAL.
+        stands = not standing.must_not_lead(other.name, other.standing, facts.running_rivals)
+        return Reason.OTHER_IS_AHEAD if stands and not (facts.is_synchronous and was_leader) else None
+    if was_leader or other.lsn != me.lsn or (facts.needs_votes and other.may_receive):
+        return None
+    if _share_timeline(other, me) and other.standing < me.standing and _gives_way(facts):
+        return Reason.BETTER_STANDING
+    is_voter = facts.needs_votes and other.name in facts.sync.listed
+    if other.priority > me.priority and (is_voter or not facts.is_synchronous):
+        return Reason.HIGHER_PRIORITY
     return None
 
 
-def wait_for_leader(dcs: Any) -> None:
-    """Returns when another node has the leader key, or has had its time to take it."""
-    cache, end = dcs._client._kv_cache, time.monotonic() + HEAD_START
-    while (cache.get(cache._leader_key) or {}).get("value") in (None, cache._name) and time.monotonic() < end:
-        time.sleep(0.02)
+def _gives_way(facts: Facts) -> bool:
+    """True while nodes with a better standing go first. The candidate of a switchover never waits for them."""
+    return facts.race_age < standing.OTHERS_GO_FIRST and not facts.is_named
 
 
-def wake_after(ha: Any, seconds: float) -> None:
-    threading.Timer(seconds, ha.wakeup).start()
+def _share_timeline(one: Node, other: Node) -> bool:
+    return one.timeline == other.timeline or not one.timeline or not other.timeline
 
 
-@contextlib.contextmanager
-def renewing_lease(dcs: Any) -> Iterator[None]:
-    def renew() -> None:
-        with contextlib.suppress(Exception):  # taking the key tries again, and reports the error
-            dcs.refresh_lease()
-    thread = threading.Thread(target=renew, daemon=True)
-    thread.start()
-    try:
-        yield
-    finally:
-        thread.join()
+def _is_ahead(one: Node, other: Node) -> bool:
+    """An old timeline may be longer, but only the newest one has all acknowledged commits."""
+    return one.lsn > other.lsn if _share_timeline(one, other) else one.timeline > other.timeline

@@ -135,4 +135,4 @@ def connect_to_voters(patroni: Any) -> None:
         for member in keys.members:
             if member.name != postgresql.name and keys.sync.matches(member.name):
                 threading.Thread(target=connect, args=(member,), daemon=True).start()
-                patroni.ha._election.callbacks.start(member)
+                patroni.ha._race.callbacks.start(member)

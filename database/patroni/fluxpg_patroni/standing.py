@@ -63,7 +63,7 @@ def next_standbys(streaming: Standings, listed: Collection[str], confirming: Col
 
 
 def rivals(cluster: Any, may_still_start: bool) -> Standings:
-    """The nodes that could lead. A node that has lost its database stays in /sync, so one that is down counts only for a while."""
+    """The nodes that could lead. With `may_still_start`, PostgreSQL need not run on those in /sync."""
     running = [member for member in cluster.members if member.is_running]
     if cluster.sync.is_empty:
         return of_members(running)
@@ -71,17 +71,15 @@ def rivals(cluster: Any, may_still_start: bool) -> Standings:
     return of_members(member for member in members if cluster.sync.matches(member.name, check_leader=True))
 
 
-def must_not_lead(name: str, tags: Mapping[str, Any], cluster: Any, may_still_start: bool = False) -> bool:
-    """True for an unreachable node while a better one exists. With `may_still_start`, PostgreSQL need not run on that one."""
-    if of(tags) != Standing.UNREACHABLE:
-        return False
-    return any(standing < Standing.UNREACHABLE for other, standing in rivals(cluster, may_still_start).items() if other != name)
+def must_not_lead(name: str, own: Standing, others: Standings) -> bool:
+    """True for an unreachable node while a better one could lead."""
+    return own == Standing.UNREACHABLE and any(others[other] < own for other in others if other != name)
 
 
-def lets_others_go_first(name: str, tags: Mapping[str, Any], sync: Any) -> bool:
-    """Without synchronous replication nobody waits, because only the node with the most WAL can win."""
-    is_outside = not sync.is_empty and not sync.matches(name, check_leader=True)
-    return is_outside and of(tags) != Standing.VOTER
+def would_stand(member: Any, cluster: Any) -> bool:
+    """A primary steps down only for such a standby."""
+    is_named = bool(cluster.failover) and cluster.failover.candidate == member.name
+    return is_named or not must_not_lead(member.name, of(member.tags), rivals(cluster, may_still_start=False))
 
 
 def streams(member: Any) -> bool:

@@ -3,6 +3,7 @@ import unittest
 from unittest import mock
 
 import patroni.postgresql  # noqa: F401 - without it, the next import is circular
+from fluxpg_patroni.race import Race
 from patroni.ha import Ha
 from stage import Stage, until
 
@@ -34,8 +35,9 @@ class DecidedRace(Stage):
 class Bystander(unittest.TestCase):
     def test_waits_in_a_switchover_only_until_the_key_is_taken(self):
         ha = mock.Mock(is_healthiest_node=lambda: False)
+        ha._race = Race(ha)
         ha.dcs._client._kv_cache.get.side_effect = [None, {"value": "candidate"}]
-        with mock.patch("time.sleep") as sleep, mock.patch("fluxpg_patroni.election.HEAD_START", 600):
+        with mock.patch("time.sleep") as sleep, mock.patch("fluxpg_patroni.race.HEAD_START", 600):
             Ha.process_unhealthy_cluster(ha)
         sleep.assert_called_once()
         self.assertLess(sleep.call_args.args[0], 0.1)

@@ -2,7 +2,7 @@ import socket
 import unittest
 from unittest import mock
 
-from fluxpg_patroni import election
+from fluxpg_patroni import race
 from patroni.api import RestApiServer
 from patroni.ha import Ha
 from patroni.postgresql import Postgresql
@@ -27,8 +27,8 @@ class IdleWaits(unittest.TestCase):
 
     def test_only_a_race_without_a_winner_shortens_the_loop(self):
         ha = mock.Mock(state_handler=mock.Mock(state="running", role="replica"), is_paused=lambda: False, has_lock=lambda _: False)
-        ha._election = election.Election(ha)
-        for unlocked, sleep in ((True, election.QUICK_LOOP), (False, 5)):
+        ha._race = race.Race(ha)
+        for unlocked, sleep in ((True, race.QUICK_LOOP), (False, 5)):
             ha.cluster.is_unlocked.return_value = unlocked
             Ha.watch(ha, 5)
             self.assertEqual(ha.dcs.watch.call_args.args[1], sleep)

@@ -2,7 +2,7 @@
 
 It replaces these functions of ours, so that suite does not exercise them:
 - timelines.of_checkpoint and all of wal_end: the mocks have no WAL.
-- election.unless_decided and election.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
+- race.unless_decided and race.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
 - All of last_settings and auto_conf: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of server messages: some tests replace `open`.
 - The mark of a rewind: some tests have no data directory.
@@ -18,13 +18,13 @@ import psycopg2.extensions
 import pytest
 from fluxpg import rewinding
 from fluxpg.contract import UNFINISHED
-from fluxpg_patroni import auto_conf, clone, data_directory, election, last_settings, planned_stop, server_messages, timelines, wal_end
+from fluxpg_patroni import auto_conf, clone, data_directory, last_settings, planned_stop, race, server_messages, timelines, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
 from patroni.ha import Ha
 
 from tests import MockPostmaster
 
-INITDB, ACQUIRE_LOCK = Postgresql.initdb, Ha.acquire_lock
+INITDB, ACQUIRE_LOCK, NODE_OF = Postgresql.initdb, Ha.acquire_lock, race.node_of
 
 
 def initdb(postgresql, *args, **kwargs):
@@ -44,6 +44,11 @@ def acquire_lock(ha):
     if taken := ACQUIRE_LOCK(ha):
         ha.has_lock = once
     return taken
+
+
+def node_of(status):
+    """The mock of a voter does not say that it has stopped receiving."""
+    return NODE_OF(status)._replace(may_receive=False)
 
 
 def position_on_disk(_, postgresql, query, timeline):
@@ -69,5 +74,6 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(rewinding, "end", Mock())
     monkeypatch.setattr(server_messages, "_append", Mock())
     monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
-    monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))
-    monkeypatch.setattr(election, "wait_for_leader", Mock())
+    monkeypatch.setattr(race, "unless_decided", lambda _, ask, voters: ask(voters))
+    monkeypatch.setattr(race, "node_of", node_of)
+    monkeypatch.setattr(race, "wait_for_leader", Mock())
