@@ -127,6 +127,14 @@
       text: Symptom{`Cause::kFormat`, "PG_VERSION says "
       becomes: Cause::kDamage
 
+- name: waits-for-killed-child
+  what: stands still until a program that it has killed has ended
+  test: health_test ChildTest.ThatOutlivesItsKillHoldsNothingUp
+  changes:
+    - file: supervisor/daemon/os/child.cpp
+      text: ::waitpid(pid, nullptr, `WNOHANG`)
+      becomes: 0
+
 - name: long-recovery-is-damage
   what: takes data for damaged while a recovery or a rewind runs
   test: health_test Evidence.RunningRecoveryIsNoDamage

@@ -48,6 +48,12 @@ int spawn(const Child& child, pid_t& pid) {
   return error;
 }
 
+// A killed process that waits for a frozen file system ends only when that thaws.
+void reap(const Context& context, pid_t pid) {
+  if (::waitpid(pid, nullptr, WNOHANG) == 0)
+    context.later(seconds(1), [&context, pid] { reap(context, pid); });
+}
+
 void look(const Context& context, pid_t pid, const std::string& what, TimePoint give_up,
           const std::function<void(Done)>& done) {
   int status = 0;
@@ -60,7 +66,7 @@ void look(const Context& context, pid_t pid, const std::string& what, TimePoint 
   }
   if (context.now().boot >= give_up) {
     ::kill(-pid, SIGKILL);  // with the programs that it has started
-    ::waitpid(pid, &status, 0);
+    reap(context, pid);
     return done(unexpected("`" + what + "` was not done in time."));
   }
   context.later(kLookEvery,

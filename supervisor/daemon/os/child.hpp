@@ -20,7 +20,7 @@ struct Child {
 };
 
 // `done` gets an error if the program cannot start, fails, or exceeds its deadline. In the last
-// case it is killed.
+// case it is killed, but may outlive the call of `done` for as long as it waits for a disk.
 void run_child(const Context& context, const Child& child, std::function<void(Done)> done);
 
 }  // namespace fluxpg::daemon
