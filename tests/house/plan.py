@@ -76,12 +76,13 @@ PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "data
 # The files that search the sentences of other programs, and whose these are.
 TOOLS = "database/tools/fluxpg/"
 READERS = {
-    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/logs/formats.cpp", "supervisor/daemon/observe/logs/wording.cpp",
+    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp",
+                     "supervisor/daemon/observe/logs/formats.cpp", "supervisor/daemon/observe/logs/wording.cpp",
                      "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
-                     *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
+                     *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server")),
                      *(TOOLS + name + ".py" for name in ("backup/restore_test", "backup/records", "backup/recovery", "importing/errors",
                                                          "importing/following", "importing/node", "importing/schema", "upgrade/programs",
-                                                         "upgrade/rehearsal", "common/refusals", "copy_end"))], "PostgreSQL and its programs"),
+                                                         "upgrade/rehearsal", "common/refusals", "common/wal_files", "copy_end"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
     "supervisor/daemon/observe/logs/assembler.cpp": "Python",

@@ -4,22 +4,18 @@ PostgreSQL only asks the primary for WAL after it has replayed all that it has. 
 pg_waldump must read it.
 """
 import logging
-import re
-import subprocess
-import sys
 import threading
 from pathlib import Path
 from typing import Any, Callable, NamedTuple
 
-from fluxpg.common.wal import parse_lsn
+from fluxpg.common.errors import Failed
+from fluxpg.common.wal_files import WalFiles
 from patroni import psycopg
 from patroni.exceptions import PostgresConnectionException
 
 from . import timelines
 
 logger = logging.getLogger(__name__)
-
-PAGE_ADDRESS = slice(8, 16)  # in the header of a page
 
 
 class Position(NamedTuple):
@@ -63,13 +59,13 @@ class WalEnd:
             if standby.started != self._started:
                 self._started, self._verified = standby.started, {}
             try:
-                return self._find(Segments(pg_waldump, wal_dir, standby.segment_size), standby)
-            except (OSError, ValueError, IndexError) as error:
+                return self._find(WalFiles(Path(wal_dir), Path(pg_waldump), standby.segment_size), standby)
+            except (Failed, OSError, ValueError, IndexError) as error:
                 logger.warning("This node takes no part in elections, because the end of its WAL is unknown: %s", error)
                 return None
 
-    def _find(self, segments: "Segments", standby: Standby) -> Position:
-        for timeline, history in sorted(timelines.histories(segments.wal_dir).items(), reverse=True):
+    def _find(self, segments: WalFiles, standby: Standby) -> Position:
+        for timeline, history in sorted(timelines.histories(str(segments.folder)).items(), reverse=True):
             if timeline <= standby.timeline:
                 break
             # A standby fetches the history of a timeline long before it may have any of its WAL.
@@ -85,39 +81,6 @@ class WalEnd:
             raise OSError(f"{segments.path(standby.timeline, end - 1)} is missing")
         return Position(standby.timeline, end)
 
-    def _read_on(self, segments: "Segments", timeline: int, begin: int) -> int:
+    def _read_on(self, segments: WalFiles, timeline: int, begin: int) -> int:
         self._verified[timeline] = segments.end_of_records(timeline, max(begin, self._verified.get(timeline, 0)))
         return self._verified[timeline]
-
-
-class Segments(NamedTuple):
-    pg_waldump: str
-    wal_dir: str
-    size: int
-
-    def path(self, timeline: int, lsn: int) -> Path:
-        return Path(self.wal_dir, f"{timeline:08X}{lsn >> 32:08X}{(lsn & 0xFFFFFFFF) // self.size:08X}")
-
-    def has(self, timeline: int, lsn: int) -> bool:
-        """True if the segment is in use. PostgreSQL also keeps empty and old ones under future names."""
-        try:
-            with open(self.path(timeline, lsn), "rb") as file:
-                return int.from_bytes(file.read(PAGE_ADDRESS.stop)[PAGE_ADDRESS], sys.byteorder) == lsn - lsn % self.size
-        except FileNotFoundError:
-            return False
-
-    def end_of_records(self, timeline: int, begin: int) -> int:
-        if not self.has(timeline, begin):
-            return begin
-        last = begin
-        while self.has(timeline, last + self.size):  # pg_waldump would wait 5 s for a segment that does not exist
-            last += self.size
-        done = subprocess.run([self.pg_waldump, "--stats", f"--start={begin >> 32:X}/{begin & 0xFFFFFFFF:X}",
-                               self.path(timeline, begin), self.path(timeline, last)], capture_output=True, text=True, env={"LC_ALL": "C"})
-        # To pg_waldump, the normal end of the WAL is an error.
-        read = re.search(r"WAL statistics between \S+ and (\S+):", done.stdout)
-        if read and (done.returncode == 0 or "error in WAL record" in done.stderr):
-            return parse_lsn(read[1])
-        if "could not find a valid record after" in done.stderr:
-            return begin
-        raise OSError(f"pg_waldump ended with {done.returncode}: {done.stderr.strip()}")

@@ -13,7 +13,8 @@ from pathlib import Path
 from .common import majors
 from .common.host import become_postgres
 from .common.wal import CopyEnd, last_commit_in
-from .wal_comparison import OwnWal
+from .common.wal_files import WalFiles
+from .wal_comparison import last_record
 
 SEARCH = 16  # segments in which a commit is looked for
 
@@ -35,8 +36,8 @@ def _control(data: Path) -> str:
 
 
 def end_of(data: Path) -> CopyEnd:
-    own = OwnWal(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
-    last = own.last()
+    own = WalFiles(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
+    last = last_record(own)
     if last is None:
         return CopyEnd()
     commits = (last_commit_in(own.dump(segment, "--rmgr=Transaction"), segment.timeline) for segment in own.segments[:SEARCH])

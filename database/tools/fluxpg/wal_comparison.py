@@ -6,10 +6,8 @@ It needs no running server here, and no control file. The primary has a record o
 decide: the last one, and the last commit. supervisor/core/interface/damage.hpp explains the answers.
 """
 import contextlib
+import errno
 import json
-import os
-import re
-import subprocess
 import sys
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -22,11 +20,12 @@ from .common import cluster, majors
 from .common.errors import Failed
 from .common.host import become_postgres
 from .common.session import Session
-from .common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, last_commit_in, parse_history, parse_lsn
+from .common.wal import SEGMENT_SIZE, Lineage, Segment, history_name, last_commit_in, parse_history, parse_lsn
+from .common.wal_files import WalFiles
 
-PAGE_ADDRESS = slice(8, 16)  # in the header of a page
 HEADER_SIZE = 24  # of a record. It ends with the checksum of the whole record
-RECORD = re.compile(r"^rmgr: .*?, lsn: (\w+/\w+), prev ", re.MULTILINE)
+# A rewind holds the data directory's lock, so it must not wait for a primary that has vanished.
+TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 10, "keepalives_interval": 5, "tcp_user_timeout": 20000}
 # A link may carry a login, and yet lose each large packet.
 LARGE_ANSWER = "SELECT repeat('x', 65536)"
 # Patroni makes a standby's slot only when that has announced itself, so a missing one alone says nothing. A clone needs a second slot.
@@ -48,57 +47,33 @@ def primary_login(role: str) -> dict[str, Any]:
     if not member:
         raise Failed("etcd names no other node as the primary")
     login = cluster.login(role)
-    return {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login, "connect_timeout": 10, "tcp_user_timeout": 20000}
+    return {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login, **TIMEOUTS}
 
 
-class OwnWal:
-    def __init__(self, folder: Path, pg_waldump: Path) -> None:
-        self.folder, self.pg_waldump = folder, pg_waldump
-        found = [Segment.parse(file.name) for file in folder.glob("*") if re.fullmatch(SEGMENT_NAME, file.name)]
-        self.segments = sorted(filter(self._is_in_use, found), key=lambda segment: (segment.number, segment.timeline), reverse=True)
+def _record(own: WalFiles, timeline: int, lsn: int) -> Record:
+    return Record(timeline, lsn, own.read(timeline, lsn, HEADER_SIZE))
 
-    def _read(self, segment: Segment, offset: int, size: int) -> bytes:
-        with contextlib.suppress(OSError), open(self.folder / str(segment), "rb") as file:
-            return os.pread(file.fileno(), size, offset)
-        return b""
 
-    def _is_in_use(self, segment: Segment) -> bool:
-        """PostgreSQL also keeps empty and old files under future names."""
-        return int.from_bytes(self._read(segment, 0, PAGE_ADDRESS.stop)[PAGE_ADDRESS], sys.byteorder) == segment.number * SEGMENT_SIZE
+def first_record(own: WalFiles, segment: Segment) -> Record | None:
+    found = own.positions(segment, "--limit=1")
+    return _record(own, segment.timeline, found[0]) if found else None
 
-    def dump(self, segment: Segment, *options: str) -> str:
-        """Of the valid records. The last one of a file may end in the next, and pg_waldump would wait for one that does not exist."""
-        following = Segment(segment.timeline, segment.number + 1)
-        files = [self.folder / str(each) for each in (segment, following) if each in self.segments]
-        done = subprocess.run([self.pg_waldump, *options, *files], capture_output=True, env={"LC_ALL": "C", "TZ": "UTC"})
-        if done.returncode not in (0, 1):  # 1 is the end of the valid records
-            raise Failed(f"pg_waldump ended with {done.returncode}")
-        return done.stdout.decode(errors="replace")
 
-    def _positions(self, segment: Segment, *options: str) -> list[int]:
-        return [parse_lsn(lsn) for lsn in RECORD.findall(self.dump(segment, *options))]
+def last_commit(own: WalFiles, segment: Segment) -> Record | None:
+    found = last_commit_in(own.dump(segment, "--rmgr=Transaction"), segment.timeline)
+    return _record(own, segment.timeline, found.lsn) if found else None
 
-    def _record(self, timeline: int, lsn: int) -> Record:
-        number, offset = divmod(lsn, SEGMENT_SIZE)
-        return Record(timeline, lsn, self._read(Segment(timeline, number), offset, HEADER_SIZE))
 
-    def first_in(self, segment: Segment) -> Record | None:
-        found = self._positions(segment, "--limit=1")
-        return self._record(segment.timeline, found[0]) if found else None
+def last_record(own: WalFiles) -> Record | None:
+    for segment in own.segments:
+        if found := own.positions(segment):
+            return _record(own, segment.timeline, found[-1])
+    return None
 
-    def last_commit_in(self, segment: Segment) -> Record | None:
-        found = last_commit_in(self.dump(segment, "--rmgr=Transaction"), segment.timeline)
-        return self._record(segment.timeline, found.lsn) if found else None
 
-    def last(self) -> Record | None:
-        for segment in self.segments:
-            if found := self._positions(segment):
-                return self._record(segment.timeline, found[-1])
-        return None
-
-    def lineage(self, timeline: int) -> Lineage:
-        file = self.folder / history_name(timeline)
-        return Lineage(timeline, parse_history(timeline, file.read_text(errors="replace") if file.is_file() else ""))
+def lineage_of(own: WalFiles, timeline: int) -> Lineage:
+    file = own.folder / history_name(timeline)
+    return Lineage(timeline, parse_history(timeline, file.read_text(errors="replace") if file.is_file() else ""))
 
 
 class PrimarysWal:
@@ -135,35 +110,35 @@ class PrimarysWal:
         return record.lsn < self.fork_from(own) if header is None else header == record.header
 
 
-def has_own_commits(own: OwnWal, primary: PrimarysWal, lineage: Lineage) -> bool:
+def has_own_commits(own: WalFiles, primary: PrimarysWal, lineage: Lineage) -> bool:
     """Reads backwards until it meets a commit, or WAL that both have."""
     for segment in own.segments:
-        if commit := own.last_commit_in(segment):
+        if commit := last_commit(own, segment):
             return not primary.has(commit, lineage)
-        if (first := own.first_in(segment)) and primary.has(first, lineage):
+        if (first := first_record(own, segment)) and primary.has(first, lineage):
             return False
     # There may have been some in a part that is deleted, unless this WAL begins just where the timelines fork.
     return not own.segments[-1].number * SEGMENT_SIZE <= primary.fork_from(lineage) < (own.segments[-1].number + 1) * SEGMENT_SIZE
 
 
-def has_left_commits_behind(own: OwnWal, primary: PrimarysWal) -> bool:
+def has_left_commits_behind(own: WalFiles, primary: PrimarysWal) -> bool:
     """A standby that restarts may turn to the primary's timeline, although it has commits after the fork. They may have been
     acknowledged if the primary has skipped the next timeline."""
     for segment in own.segments:
-        lineage = own.lineage(segment.timeline)
+        lineage = lineage_of(own, segment.timeline)
         is_given_up = segment.timeline != primary.lineage.timeline and segment.timeline + 1 not in primary.lineage.parts
         if is_given_up and (segment.number + 1) * SEGMENT_SIZE > primary.fork_from(lineage):
-            commit = own.last_commit_in(segment)
+            commit = last_commit(own, segment)
             if commit and not primary.has(commit, lineage):
                 return True
     return False
 
 
-def compare(own: OwnWal, primary: PrimarysWal) -> dict[str, str]:
-    last = own.last()
+def _compare(own: WalFiles, primary: PrimarysWal) -> dict[str, str]:
+    last = last_record(own)
     if last is None:
         return {"fit": "fits", "own_commits": "none"}
-    lineage = own.lineage(last.timeline)
+    lineage = lineage_of(own, last.timeline)
     if primary.has(last, lineage):
         # A standby whose last record ends its file needs only the next one. One that receives a huge record may be many files further.
         needed = max(last.lsn + SEGMENT_SIZE, own.segments[0].number * SEGMENT_SIZE)
@@ -175,11 +150,21 @@ def compare(own: OwnWal, primary: PrimarysWal) -> dict[str, str]:
     return {"fit": "can-rewind" if can_rewind else "has-diverged", "own_commits": "some" if has_own else "none"}
 
 
+def compare(own: WalFiles, primary: PrimarysWal) -> dict[str, str]:
+    """A file that the disk does not deliver needs a clone. It may have commits, so the database is kept."""
+    try:
+        return _compare(own, primary)
+    except OSError as error:
+        if error.errno != errno.EIO:
+            raise Failed(f"this node's WAL cannot be read: {error}") from None
+        return {"fit": "has-diverged", "own_commits": "some"}
+
+
 def ask_primary(data: Path) -> dict[str, str]:
     replication = psycopg2.connect(connection_factory=psycopg2.extras.PhysicalReplicationConnection, **primary_login("replication"))
     with contextlib.closing(replication):
         replication.cursor().execute("IDENTIFY_SYSTEM")
-    own = OwnWal(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
+    own = WalFiles(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
     with Session(**primary_login("rewind")) as session:
         session.rows(LARGE_ANSWER)
         must_clone = not (data / "global/pg_control").exists()

@@ -9,8 +9,9 @@ from waiting import CommandFailed
 COMPARE = """python3 -c "
 import json, pathlib, shutil
 from fluxpg.common.session import Session
-from fluxpg.wal_comparison import OwnWal, PrimarysWal, compare
-own = OwnWal(pathlib.Path('{}/pg_wal'), pathlib.Path(shutil.which('pg_waldump')))
+from fluxpg.common.wal_files import WalFiles
+from fluxpg.wal_comparison import PrimarysWal, compare
+own = WalFiles(pathlib.Path('{}/pg_wal'), pathlib.Path(shutil.which('pg_waldump')))
 print(json.dumps(compare(own, PrimarysWal(Session(port={}, dbname='postgres')))))"
 """
 WRITES = {"none": "CHECKPOINT", "some": "INSERT INTO t VALUES (1); CHECKPOINT"}

@@ -2,12 +2,12 @@
 import ctypes
 import datetime
 import re
-import subprocess
 import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
 from ..common.wal import SEGMENT_SIZE, Fork, Segment, parse_lsn
+from ..common.wal_files import WalFiles
 from .inventory import Life
 
 
@@ -46,10 +46,8 @@ def dump(programs: Path, segment: Segment, compressed: bytes) -> str:
     if unpack(content, SEGMENT_SIZE, compressed, len(compressed)) != SEGMENT_SIZE:
         return ""
     with tempfile.TemporaryDirectory() as scratch:
-        file = Path(scratch, str(segment))
-        file.write_bytes(content.raw)
-        return subprocess.run([f"{programs}/pg_waldump", "--rmgr=XLOG", "--rmgr=Transaction", str(file)], env={"TZ": "UTC"},
-                              capture_output=True, text=True, errors="replace").stdout
+        Path(scratch, str(segment)).write_bytes(content.raw)
+        return WalFiles(Path(scratch), programs / "pg_waldump").dump(segment, "--rmgr=XLOG", "--rmgr=Transaction")
 
 
 def read(programs: Path, segment: Segment, compressed: bytes) -> Records:
