@@ -1,14 +1,14 @@
 # Builds what runs in or beside PostgreSQL, and says where it lies in the image. PgBouncer and Patroni have scripts of their own.
 fluxpg_fill(FILES ${FLUXPG_HAPROXY_FOLDER} proxy/gateway.cfg proxy/haproxy.cfg proxy/node.cfg proxy/pool.cfg proxy/route.lua)
 fluxpg_fill(PROGRAMS /usr/local/bin extension/pg_ctl tools/bin/check-settings tools/bin/own-programs tools/bin/run-set-up-file
-            tools/bin/set-database-aside tools/bin/set-up-database)
+            tools/bin/set-up-database)
 
 set(image COMPONENT image EXCLUDE_FROM_ALL)
 install(DIRECTORY tools/fluxpg patroni/fluxpg_patroni DESTINATION /usr/lib/python3/dist-packages ${image})
 foreach(tool backup=backup.cli compare-wal=wal_comparison data-directory=data_directory database-import=importing.cli
              first-aid=first_aid make-database=importing.creation pgbackrest-push=backup.push set-up-backups=backup.set_up
-             psql-at-primary=psql read-copy=copy_end relink-tablespaces=tablespaces_aside share-cores=cores show-sessions=top.cli
-             upgrade-database=upgrade.cli)
+             psql-at-primary=psql read-copy=copy_end set-database-aside=database_aside share-cores=cores show-sessions=top.cli
+             migrate-volume=old_volumes upgrade-database=upgrade.cli)
   string(REGEX MATCH "(.*)=(.*)" tool ${tool})
   set(file ${CMAKE_CURRENT_BINARY_DIR}/tools/bin/${CMAKE_MATCH_1})
   file(WRITE ${file} "#!/usr/bin/python3\nimport sys\n\nfrom fluxpg.${CMAKE_MATCH_2} import main\n\nsys.exit(main(sys.argv[1:]))\n")

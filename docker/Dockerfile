@@ -125,6 +125,7 @@ COPY --from=majors /majors /majors/
 COPY docker/majors/compile-modules docker/sources/refuse /usr/local/sbin/
 COPY base base/
 COPY database database/
+COPY supervisor/daemon/os/contents supervisor/daemon/os/contents/
 COPY docker/image docker/image/
 RUN compile-modules $(cat /majors/*)
 

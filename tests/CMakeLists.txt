@@ -9,6 +9,7 @@ endforeach()
 fluxpg_check_places(${CMAKE_CURRENT_SOURCE_DIR})
 
 # The programs that scripts and the tests of pytest run.
+add_dependencies(tests-quick data-contents)
 foreach(place claims core weekly bench)
   add_dependencies(tests-${place} fluxpgd fluxpgctl mock-flux-api)
 endforeach()

@@ -7,3 +7,8 @@ add_subdirectory(../../database database)
 fluxpg_fill(PROGRAMS /usr/local/bin entrypoint healthy)
 fluxpg_fill(FILES /etc/supervisor supervisord.conf)
 fluxpg_fill(FILES /etc/fluxpg fluxpg.yml)
+
+add_executable(data-contents ../../supervisor/daemon/os/contents/main.cpp ../../supervisor/daemon/os/contents/contents.cpp)
+set_target_properties(data-contents PROPERTIES CXX_STANDARD 23 UNITY_BUILD ON LINK_OPTIONS -s)
+target_include_directories(data-contents PRIVATE ../..)
+install(TARGETS data-contents DESTINATION /usr/local/bin COMPONENT image EXCLUDE_FROM_ALL)

@@ -76,7 +76,7 @@ PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "data
 # The files that search the sentences of other programs, and whose these are.
 TOOLS = "database/tools/fluxpg/"
 READERS = {
-    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp",
+    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/health/data_directory.cpp",
                      "supervisor/daemon/observe/logs/formats.cpp", "supervisor/daemon/observe/logs/wording.cpp",
                      "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server")),

@@ -118,14 +118,51 @@
 
 - name: newer-format-is-damage
   what: takes data of another version for damage
-  test: health_test DataDirectory.OtherVersionIsNoDamage
+  test: health_test Symptom.OtherVersionIsNoDamage
   changes:
     - file: supervisor/daemon/health/symptom.cpp
       text: mentions(text, {"downgrade", " version"})
       becomes: false
+
+- name: other-major-is-damage
+  what: takes a database of another major version for damaged
+  test: health_test DataDirectoryTest.OtherVersionIsNoDamage
+  changes:
     - file: supervisor/daemon/health/data_directory.cpp
       text: Symptom{`Cause::kFormat`, "PG_VERSION says "
       becomes: Cause::kDamage
+
+- name: failed-check-is-damage
+  what: takes the control file for damaged if pg_controldata fails for any reason
+  test: health_test DataDirectoryTest.FailureOfTheProgramIsNoDamage
+  changes:
+    - file: supervisor/daemon/health/data_directory.cpp
+      text: is_damaged_ = `is_short` ||
+      becomes: '!done'
+
+- name: unreadable-directory-is-empty
+  what: takes a data directory that cannot be read for an empty one
+  test: health_test Contents.UnreadableIsNeverAbsent
+  changes:
+    - file: supervisor/daemon/os/contents/contents.cpp
+      before: return unexpected(error.path1()
+      add: return Contents::kNothing;
+
+- name: switch-is-unfinished
+  what: does not notice that an upgrade exchanges the files of the database
+  test: health_test Contents.FollowFromTheFiles
+  changes:
+    - file: supervisor/daemon/os/contents/contents.cpp
+      text: has(FLUXPG_UPGRADE_SWITCHING)
+      becomes: false
+
+- name: parts-are-nothing
+  what: takes a database without its control file for no data
+  test: health_test Contents.FollowFromTheFiles
+  changes:
+    - file: supervisor/daemon/os/contents/contents.cpp
+      text: std::ranges::any_of(kPartsOfDatabase, has)
+      becomes: false
 
 - name: waits-for-killed-child
   what: stands still until a program that it has killed has ended

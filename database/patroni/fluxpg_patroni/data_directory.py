@@ -1,28 +1,118 @@
 """A data directory that is a mount point, and holds things that are not part of the database."""
 import contextlib
+import contextvars
+import functools
+import logging
 import os
 import shutil
-import subprocess
+from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import Any
 
+from fluxpg import database_aside, rewinding
+from fluxpg.common import data_lock
+from fluxpg.common.data_contents import Contents, contents_of
+from fluxpg.common.errors import Failed
 from fluxpg.contract import PRIMARY_MOVES, SET_ASIDE, UNFINISHED
+from fluxpg.database_aside import database_entries
 
-KEPT = {SET_ASIDE, "lost+found"}
+logger = logging.getLogger(__name__)
+
+# The descriptor with which this thread holds the lock of the directory, or none. The programs that the thread runs inherit it.
+LOCK: contextvars.ContextVar[tuple[int, ...]] = contextvars.ContextVar("lock", default=())
 
 
-def database_entries(path: str) -> list[str]:
-    return [name for name in os.listdir(path) if name not in KEPT]
+@contextlib.contextmanager
+def locked(path: str) -> Iterator[None]:
+    """A thread that has the lock may ask for it again."""
+    with contextlib.ExitStack() as stack:
+        if not LOCK.get():
+            os.makedirs(path, 0o700, exist_ok=True)
+            descriptor = stack.enter_context(data_lock.held(Path(path)))
+            stack.callback(LOCK.reset, LOCK.set((descriptor,)))
+        yield
+
+
+def with_lock(postgresql_of: Callable[[Any], Any] = lambda postgresql: postgresql) -> Callable[..., Any]:
+    """Decorates a method that changes the directory, or starts a server in it. Without the lock it does nothing, and returns False."""
+    def decorate(method: Callable[..., Any]) -> Callable[..., Any]:
+        @functools.wraps(method)
+        def locked_method(owner: Any, *arguments: Any, **options: Any) -> Any:
+            try:
+                with locked(postgresql_of(owner).data_dir):
+                    return method(owner, *arguments, **options)
+            except data_lock.InUse as refusal:
+                logger.warning("%s", refusal)
+                return False
+        return locked_method
+    return decorate
+
+
+def keeps_lock(run_cycle: Callable[[Any], str]) -> Callable[[Any], str]:
+    """Decorates the loop. Once it has taken the lock, it keeps it to its end. If it cannot get the lock, it ends there."""
+    @functools.wraps(run_cycle)
+    def cycle(ha: Any) -> str:
+        ha.until_end_of_cycle = contextlib.ExitStack()
+        try:
+            return run_cycle(ha)
+        except data_lock.InUse as refusal:
+            ha.state_handler.set_role("uninitialized")  # in any other role, Patroni writes patroni.dynamic.json into the directory
+            return str(refusal)
+        finally:
+            ha.until_end_of_cycle.close()
+    return cycle
+
+
+def lock_unless_served(ha: Any) -> None:
+    """A running server needs no lock, so no other program can keep a primary from renewing its key.
+
+    A server in single-user mode does not count, because it may be the first step of another program's pg_rewind.
+    """
+    server = ha.state_handler.is_running()
+    if not server or server.is_single_user:
+        with contextlib.suppress(OSError):  # examine() meets the same error, at the place where Patroni expects one
+            ha.until_end_of_cycle.enter_context(locked(ha.state_handler.data_dir))
+
+
+def _is_in_order(postgresql: Any) -> bool:
+    """Spares the loop of a healthy node the program that looks closer."""
+    has_mark = os.path.exists(os.path.join(postgresql.data_dir, UNFINISHED)) or rewinding.is_half_done(postgresql.data_dir)
+    return bool(postgresql.is_running() and postgresql.pg_control_exists() and not has_mark)
+
+
+def examine(ha: Any) -> str | None:
+    """Takes data that is of no use out of the way. Returns why the loop must end here, and raises OSError if that is not known."""
+    postgresql = ha.state_handler
+    if ha.is_paused() or _is_in_order(postgresql):
+        return None
+    ha.until_end_of_cycle.enter_context(locked(postgresql.data_dir))
+    contents = contents_of(postgresql.data_dir)
+    if contents is Contents.SWITCHING:
+        return "not starting PostgreSQL, because an upgrade exchanges the files of the database"
+    has_primary = not ha.cluster.is_unlocked() and not ha.has_lock(False)
+    if contents is Contents.UNFINISHED or (contents is Contents.PARTIAL and has_primary):
+        postgresql.stop("immediate", stop_timeout=ha.patroni.config["retry_timeout"])
+        postgresql.remove_data_directory()
+    if rewinding.is_half_done(postgresql.data_dir):
+        # fluxpgd turns this setting off if the database may have commits that no other node has.
+        if not (has_primary and postgresql.config.get("remove_data_directory_on_rewind_failure")):
+            return "not starting PostgreSQL, because an interrupted pg_rewind has changed the database"
+        logger.warning("pg_rewind was interrupted, so this node clones the primary")
+        postgresql.remove_data_directory()
+        ha._rewind.reset_state()
+    return None
 
 
 def set_aside(path: str) -> bool:
-    """Keeps a database that once was complete. Only fluxpgd deletes it, because it knows whether another copy is sound."""
-    there = {name for name in ("base", "global", UNFINISHED, "backup_manifest.tmp", "backup_label", "global/pg_control")
-             if os.path.exists(os.path.join(path, name))}
-    is_unfinished = there & {UNFINISHED, "backup_manifest.tmp"} or ("backup_label" in there and "global/pg_control" not in there)
-    if is_unfinished or not there & {"base", "global"}:  # `global` moves last, so it marks the rest of an interrupted move
-        return False
-    aside = os.path.join(os.path.abspath(path), SET_ASIDE)
-    subprocess.run(["/usr/local/bin/set-database-aside", path, aside, aside])  # after a failure, Patroni comes here again
+    """Returns False for an unfinished database, which Patroni may delete. Only fluxpgd deletes any other, because it knows whether
+    another copy is sound."""
+    try:
+        if contents_of(path) is Contents.UNFINISHED:
+            return False
+        if database_entries(path):
+            database_aside.move(Path(path), Path(path, SET_ASIDE))
+    except (Failed, OSError) as error:  # after an OSError, Patroni would rename the directory. It comes here again instead
+        logger.error("The database was not set aside: %s", error)
     return True
 
 
@@ -57,15 +147,6 @@ def end_creation(postgresql: Any) -> None:
     postgresql._sysid = ""  # so that Patroni reads it anew
     if os.path.exists(os.path.join(postgresql.data_dir, UNFINISHED)):
         mark_finished(postgresql.data_dir)
-
-
-def creation_was_interrupted(postgresql: Any, cluster_has_database: bool) -> bool:
-    """True if the data is of no use. pg_basebackup copies pg_control late, and renames backup_manifest.tmp last."""
-    there = {name for name in ("base", "pg_wal", "backup_label", "backup_manifest.tmp", UNFINISHED)
-             if os.path.exists(os.path.join(postgresql.data_dir, name))}
-    lacks_manifest = there >= {"backup_label", "backup_manifest.tmp"}
-    lacks_control_file = not postgresql.pg_control_exists() and bool(there & {"base", "pg_wal"})
-    return (cluster_has_database and (lacks_manifest or lacks_control_file)) or UNFINISHED in there
 
 
 def is_copy_that_never_ran(path: str) -> bool:

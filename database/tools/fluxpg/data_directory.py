@@ -10,13 +10,12 @@ from typing import NamedTuple
 
 from . import contract
 from .common import report
+from .common.data_contents import Contents, contents_of
 from .common.report import Condition, Report
 
 VOLUME = Path(contract.DATA_VOLUME)
 IN_USE = Path(contract.DATA_DIRECTORY_IN_USE)
 LAST_USED = Path(contract.ETCD_VOLUME, "pgdata-path")  # outlives the container, so that data on a third volume is found without PGDATA
-# Damaged or incomplete data has only some.
-SIGNS = ("PG_VERSION", "global/pg_control", "pg_wal", "backup_label", contract.UNFINISHED, contract.UPGRADE_SWITCHING)
 NOT_LIVE = re.compile(r"^\.|set-aside|\.failed$|^lost\+found$")
 
 
@@ -26,7 +25,11 @@ class Choice(NamedTuple):
 
 
 def has_data(path: Path) -> bool:
-    return any(os.path.lexists(path / sign) for sign in SIGNS)
+    """A directory that cannot be read may have some. fluxpgd starts nothing on it, which is better than a new database beside it."""
+    try:
+        return contents_of(path) is not Contents.NOTHING
+    except OSError:
+        return not os.path.isfile(path)
 
 
 def data_below(top: Path) -> Path | None:
@@ -80,9 +83,6 @@ def prepare(path: Path) -> None:
         (path / "lost+found").rmdir()
     if (path / "lost+found").exists():
         subprocess.run(["chown", "-hR", "postgres:", path / "lost+found"])
-    # Releases up to 0.5.0 have left their links as they were.
-    if kept := list(path.glob(f"{contract.SET_ASIDE}/own-commits/*")):
-        subprocess.run(["/usr/sbin/runuser", "-u", "postgres", "--", "/usr/local/bin/relink-tablespaces", *kept])
 
 
 def main(_: list[str]) -> None:

@@ -2,7 +2,6 @@
 
   first-aid clear DATA_DIR         lets stopped programs continue, and mends the files that hold no data
   first-aid kill-patroni DATA_DIR  supervisord starts it again
-  first-aid end DATA_DIR           ends all of PostgreSQL
   first-aid restart DATA_DIR       ends Patroni and all of PostgreSQL, and clears
   first-aid rewind DATA_DIR        the same, and runs pg_rewind. That drops the WAL which the primary lacks
 """
@@ -23,9 +22,11 @@ import psutil
 from psycopg2.extensions import make_dsn
 
 from . import rewinding
-from .common import majors
+from .common import data_lock, majors
+from .common.data_contents import Contents, contents_of
+from .common.errors import Failed
 from .common.host import become_postgres, end_postgres, postgres_in, running, send
-from .contract import POSTGRES_RUN, RESERVE, SET_ASIDE, SUPERVISOR_CONFIG, UNFINISHED
+from .contract import POSTGRES_RUN, RESERVE, SUPERVISOR_CONFIG
 from .wal_comparison import primary_login
 
 SOCKETS = Path(POSTGRES_RUN)
@@ -38,8 +39,6 @@ WRITABLE = ("postgresql.conf", "pg_hba.conf", "pg_ident.conf", "postgresql.auto.
 LEFTOVERS = ("current_logfiles", "current_logfiles.tmp", "postgresql.auto.conf.tmp", "pg_logical/replorigin_checkpoint.tmp",
              "pg_replslot/*/state.tmp", "global/pg_filenode.map.tmp", "base/*/pg_filenode.map.tmp", "pg_wal/xlogtemp.*")
 DATABASES = ("base/[0-9]*", "pg_tblspc/*/PG_*/[0-9]*")
-KEPT = (SET_ASIDE, "lost+found")
-BEING_WRITTEN = 3  # seconds
 
 
 def is_whole(state: bytes) -> bool:
@@ -73,27 +72,6 @@ def remove(path: Path) -> None:
 def allow(path: Path, mode: int) -> None:
     if path.stat().st_mode & mode != mode:
         path.chmod(path.stat().st_mode | mode)
-
-
-def is_complete(data: Path) -> bool:
-    """Patroni clones only into an empty directory, and a program that fills the directory expects no other writer."""
-    for process in running("pg_basebackup", "pg_rewind"):
-        with contextlib.suppress(psutil.Error):
-            if any(str(data) in argument for argument in process.cmdline()):
-                return False
-    there = {name for name in ("PG_VERSION", "global/pg_control", "backup_label", "backup_manifest.tmp") if (data / name).exists()}
-    is_copied = there >= {"backup_label", "backup_manifest.tmp"}
-    return there >= {"PG_VERSION", "global/pg_control"} and not (data / UNFINISHED).exists() and not is_copied
-
-
-def remove_lone_scratch_folders(data: Path) -> None:
-    """Version 0.3.0 made them in an empty directory, too. Patroni took that for a database, and may have added its file."""
-    entries = [entry for entry in data.iterdir() if entry.name not in KEPT]
-    folders = [entry for entry in entries if entry.name in SCRATCH and entry.is_dir()]
-    files = {*entries, *(file for folder in folders for file in folder.iterdir())} - {*folders}
-    if folders and files <= {data / RESERVE, data / "patroni.dynamic.json"}:
-        for path in (*files, *folders):
-            remove(path)
 
 
 def folders_without_data(data: Path) -> Iterator[Path]:
@@ -144,10 +122,7 @@ def mend(data: Path) -> None:
     for folder in folders_without_data(data):
         with if_possible():
             make_folder(folder)
-    found = list(rubbish(data))
-    if postgres_in(data):  # Patroni has tried again meanwhile, so some of these may be in use
-        return
-    for path in found:
+    for path in list(rubbish(data)):
         remove(path)
     for file in matching(data, *WRITABLE):
         with if_possible():
@@ -160,26 +135,25 @@ def mend(data: Path) -> None:
 
 
 def clear(data: Path) -> None:
-    # The next session writes the caches of the catalogs again. PostgreSQL deletes them in the same way while it runs.
-    for cache in matching(data, *(f"{folder}/pg_internal.init" for folder in ("global", *DATABASES))) if is_complete(data) else ():
-        remove(cache)
+    """Only a complete database is mended, because Patroni clones only into an empty directory."""
+    is_complete = contents_of(data) is Contents.COMPLETE
+    if is_complete:
+        # The next session writes the caches of the catalogs again. PostgreSQL deletes them in the same way while it runs.
+        for cache in matching(data, *(f"{folder}/pg_internal.init" for folder in ("global", *DATABASES))):
+            remove(cache)
     if psutil.wait_procs(postgres_in(data), timeout=2)[1]:  # Patroni's last attempt may be ending
         return
     for file in (data / "postmaster.pid", *SOCKETS.glob(".s.PGSQL.*")):
+        remove(file)
+    if is_complete:
         with if_possible():
-            if abs(time.time() - file.lstat().st_mtime) > BEING_WRITTEN or not running("patroni"):
-                remove(file)
-    with if_possible():
-        if is_complete(data):
             mend(data)
-        else:
-            remove_lone_scratch_folders(data)
 
 
-def rewind(data: Path) -> None:
+def rewind(data: Path, lock: int) -> None:
     """pg_rewind first recovers a server that has not stopped cleanly, in a mode that refuses a standby."""
-    if rewinding.is_half_done(data):
-        sys.exit("An earlier pg_rewind was interrupted, so only a clone can help.")
+    if rewinding.is_half_done(data) or contents_of(data) is not Contents.COMPLETE:
+        raise Failed("the database is incomplete, or an earlier pg_rewind was interrupted, so only a clone can help")
     login = primary_login("rewind")
     environment = {"PGPASSWORD": login.pop("password"), "LC_ALL": "C"}
     (data / "standby.signal").unlink(missing_ok=True)
@@ -187,7 +161,7 @@ def rewind(data: Path) -> None:
         program = majors.programs_for(data) / "pg_rewind"
         rewinding.begin(data)
         done = subprocess.run([program, "-D", data, "--source-server", make_dsn(**login), rewinding.OPTION], env=environment,
-                              stderr=subprocess.PIPE, text=True, errors="replace")
+                              stderr=subprocess.PIPE, text=True, errors="replace", pass_fds=[lock])
         rewinding.end(data, done.returncode, done.stderr)
         sys.stderr.write(done.stderr)
         done.check_returncode()
@@ -195,24 +169,37 @@ def rewind(data: Path) -> None:
         (data / "standby.signal").touch(0o600)
 
 
-def main(arguments: list[str]) -> None:
-    if len(arguments) != 2 or arguments[0] not in ("clear", "kill-patroni", "end", "restart", "rewind"):
-        sys.exit(__doc__)
-    remedy, data = arguments[0], Path(arguments[1])
-    if remedy == "clear":
-        send(signal.SIGCONT, running("postgres", "patroni", "haproxy", "pgbouncer"))
-    if remedy == "kill-patroni":
-        return send(signal.SIGKILL, running("patroni"))
-    stop = subprocess.Popen(["supervisorctl", "-c", SUPERVISOR_CONFIG, "stop", "patroni"]) if remedy in ("restart", "rewind") else None
+def restart(data: Path, rewinds: bool) -> None:
+    """fluxpgd starts Patroni again at once, which then waits for the lock."""
+    stop = subprocess.Popen(["supervisorctl", "-c", SUPERVISOR_CONFIG, "stop", "patroni"])
     become_postgres()
-    if remedy == "end":
-        return end_postgres(data)
-    while stop:  # Patroni would wait for a frozen PostgreSQL, and may start another one meanwhile
-        stopped = stop.poll() is not None
+    while stop.poll() is None:  # Patroni would wait for a frozen PostgreSQL, and may start another one meanwhile
         end_postgres(data)
-        if stopped:
-            break
         time.sleep(0.2)
-    clear(data)
-    if remedy == "rewind":
-        rewind(data)
+    end_postgres(data)  # a crash recovery that has outlived Patroni holds the lock
+    with data_lock.held(data) as lock:
+        end_postgres(data)  # the next Patroni may have had the lock first
+        clear(data)
+        if rewinds:
+            rewind(data, lock)
+
+
+def give(remedy: str, data: Path) -> None:
+    if remedy == "kill-patroni":
+        send(signal.SIGKILL, running("patroni"))
+    elif remedy == "clear":
+        send(signal.SIGCONT, running("postgres", "patroni", "haproxy", "pgbouncer"))
+        become_postgres()
+        with data_lock.held(data):
+            clear(data)
+    else:
+        restart(data, rewinds=remedy == "rewind")
+
+
+def main(arguments: list[str]) -> None:
+    if len(arguments) != 2 or arguments[0] not in ("clear", "kill-patroni", "restart", "rewind"):
+        sys.exit(__doc__)
+    try:
+        give(arguments[0], Path(arguments[1]))
+    except (Failed, OSError) as error:
+        sys.exit(f"first-aid: {error}")

@@ -1,56 +1,52 @@
 #include "supervisor/daemon/health/data_directory.hpp"
 
-#include <fluxpg/contract.h>
+#include <unistd.h>
 
-#include <cstring>
-
+#include "supervisor/daemon/os/child.hpp"
+#include "supervisor/daemon/os/contents/contents.hpp"
 #include "supervisor/daemon/os/disk.hpp"
-#include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::daemon::health {
 
-namespace {
-
-// A CRC-32C follows the fields, whose size depends on the version. PostgreSQL keeps them within one
-// sector.
-bool has_valid_checksum(const std::string& control) {
-  constexpr std::size_t kLeastFields = 128;
-  constexpr std::size_t kSector = 512;
-  constexpr std::uint32_t kCastagnoli = 0x82f63b78;
-  std::uint32_t crc = ~0U;
-  for (std::size_t at = 0; at < kSector && at + sizeof crc <= control.size(); ++at) {
-    std::uint32_t stored = 0;
-    std::memcpy(&stored, &control[at], sizeof stored);
-    if (at >= kLeastFields && stored == ~crc)
-      return true;
-    crc ^= static_cast<unsigned char>(control[at]);
-    for (int bit = 0; bit < 8; ++bit)
-      crc = (crc >> 1) ^ ((crc & 1) * kCastagnoli);
-  }
+// A failure of pg_controldata for any other reason is no verdict, and the next call asks again.
+bool DataDirectoryCheck::is_damaged(const std::string& control) {
+  if (judged_ == control)
+    return is_damaged_;
+  if (asks_)
+    return false;
+  asks_ = true;
+  const Settings& s = context_.settings;
+  // Not on the disk that may be full.
+  const std::string output = s.status_socket + ".controldata.log";
+  ::unlink(output.c_str());
+  const Child child{
+      {running_programs(s) + "/pg_controldata", s.postgres_data_dir}, output, seconds(30)};
+  run_child(context_, child, [this, control, output](const Done& done) {
+    asks_ = false;
+    const std::string said = read_file(output).value_or("");
+    const bool is_short = said.contains("pg_control\": read ");
+    is_damaged_ = is_short || said.contains("CRC checksum does not match") ||
+                  said.contains("byte ordering mismatch");
+    judged_ = done || is_damaged_ ? std::optional(control) : std::nullopt;
+  });
   return false;
 }
 
-}  // namespace
-
-DataDirectory inspect_data_directory(const std::string& path, std::uint32_t major_version) {
-  const auto has = [&path](const char* name) { return is_there(path + "/" + name); };
-  DataDirectory found;
-  // pg_basebackup and pgBackRest write the control file last. Patroni itself begins again if they
-  // were interrupted.
-  found.has_database = has("global/pg_control") && !has(FLUXPG_UNFINISHED) &&
-                       !has("backup_manifest.tmp") && !has(FLUXPG_UPGRADE_SWITCHING);
-  if (!found.has_database)
-    return found;
+DataDirectory DataDirectoryCheck::inspect() {
+  const std::string& path = context_.settings.postgres_data_dir;
+  const auto contents = contents_of(path);
+  if (contents != Contents::kComplete && contents != Contents::kDamaged)
+    return {};
+  DataDirectory found{true, postgres_system_id(path), std::nullopt};
   const auto control = read_file(path + "/global/pg_control");
-  const bool valid = control && has_valid_checksum(*control);
-  if (valid)
-    found.system_id = postgres_system_id(path);
   const std::string version = postgres_version(path);
-  if (!version.empty() && version != std::to_string(major_version)) {
+  if (!version.empty() && version != std::to_string(running_major(context_.settings))) {
     found.symptom = Symptom{Cause::kFormat, "PG_VERSION says " + version};
   } else if (!control) {
     found.symptom = Symptom{Cause::kHost, control.error()};
-  } else if (!valid) {
+  } else if (is_damaged(*control)) {
+    found.system_id.clear();
     found.symptom =
         Symptom{Cause::kDamage, "global/pg_control is incomplete, or has a wrong checksum"};
   } else if (version.empty()) {

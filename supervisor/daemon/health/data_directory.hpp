@@ -3,6 +3,7 @@
 #pragma once
 
 #include "supervisor/daemon/health/symptom.hpp"
+#include "supervisor/daemon/os/context.hpp"
 
 namespace fluxpg::daemon::health {
 
@@ -11,6 +12,21 @@ struct DataDirectory {
   std::string system_id;      // empty: the control file is missing or damaged
   std::optional<Symptom> symptom;
 };
-DataDirectory inspect_data_directory(const std::string& path, std::uint32_t major_version);
+
+class DataDirectoryCheck {
+ public:
+  explicit DataDirectoryCheck(const Context& context) : context_(context) {}
+  // pg_controldata judges the control file in the background, because its layout depends on the
+  // major version. So its damage shows only in a later call.
+  DataDirectory inspect();
+
+ private:
+  bool is_damaged(const std::string& control);
+
+  const Context& context_;
+  bool asks_ = false;
+  std::optional<std::string> judged_;  // the content of the control file that has a verdict
+  bool is_damaged_ = false;
+};
 
 }  // namespace fluxpg::daemon::health

@@ -15,7 +15,6 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
-#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::daemon::health {
 
@@ -139,8 +138,7 @@ class Diagnosis final : public Service {
     }
     if (const auto symptom = session_symptom(server_.error().state, server_.error().text))
       postgres_.note(now, *symptom);
-    const DataDirectory data =
-        inspect_data_directory(settings_.postgres_data_dir, running_major(settings_));
+    const DataDirectory data = data_directory_.inspect();
     if (has_database_ && !data.has_database)
       postgres_.clear();
     has_database_ = data.has_database;
@@ -197,6 +195,7 @@ class Diagnosis final : public Service {
   const OwnServer& server_;
   std::string own_damage_;
   ReplicaCheck replica_{context_};
+  DataDirectoryCheck data_directory_{context_};
   LogTail etcd_log_;
   LogTail server_messages_;
   Evidence etcd_{kEtcdRetries, settings_.rules.repair_speedup};

@@ -9,6 +9,7 @@
 
 #include "base/ids.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/daemon/os/contents/contents.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::daemon {
@@ -21,17 +22,6 @@ Expected<bool, std::string> nothing_there(const std::string& path, const std::er
   if (!error || error == std::errc::no_such_file_or_directory)
     return false;
   return std::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
-}
-
-// True until Patroni has completed a new database (database/patroni). If it is interrupted, it
-// deletes the data and starts from the beginning.
-bool is_new(const std::string& postgres_data_dir) {
-  return is_there(postgres_data_dir + "/" FLUXPG_UNFINISHED);
-}
-
-// True while the directory has a mixture of two major versions' files, or for a moment none.
-bool is_switching(const std::string& postgres_data_dir) {
-  return is_there(postgres_data_dir + "/" FLUXPG_UPGRADE_SWITCHING);
 }
 
 }  // namespace
@@ -49,14 +39,9 @@ Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
 }
 
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
-  std::error_code error;
-  if (is_switching(data_dir))
-    return true;
-  if (fs::exists(data_dir + "/PG_VERSION", error))
-    return !is_new(data_dir);
-  // A file in place of the directory is an error, too.
-  const fs::directory_iterator looked(data_dir, error);
-  return nothing_there(data_dir, error);
+  return contents_of(data_dir).transform([](Contents contents) {
+    return contents != Contents::kNothing && contents != Contents::kUnfinished;
+  });
 }
 
 bool is_half_rewound(const std::string& data_dir) {
@@ -113,7 +98,10 @@ std::string postgres_version(const std::string& data_dir) {
 std::string postgres_system_id(const std::string& data_dir) {
   const auto control = read_file(data_dir + "/global/pg_control", 64 * 1024);
   std::uint64_t id = 0;
-  if (!control || control->size() < sizeof(id) || is_new(data_dir) || is_switching(data_dir))
+  if (!control || control->size() < sizeof(id))
+    return "";
+  const auto contents = contents_of(data_dir);
+  if (contents == Contents::kUnfinished || contents == Contents::kSwitching)
     return "";
   std::memcpy(&id, control->data(), sizeof(id));  // in the byte order of the machine
   return id == 0 ? "" : std::to_string(id);

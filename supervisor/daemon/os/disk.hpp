@@ -11,8 +11,8 @@
 
 namespace fluxpg::daemon {
 
-// True if there is a write-ahead log of etcd, or PostgreSQL's PG_VERSION. If that cannot be
-// checked, the result is an error, and never "no data".
+// True if there is a write-ahead log of etcd, or any part of a database that clients may have used
+// (contents/). If that cannot be checked, the result is an error, and never "no data".
 Expected<bool, std::string> has_etcd_data(const std::string& data_dir);
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir);
 // True while pg_rewind changes the database, and after it has stopped halfway.

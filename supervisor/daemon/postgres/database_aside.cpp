@@ -1,7 +1,5 @@
 #include "supervisor/daemon/postgres/database_aside.hpp"
 
-#include <unistd.h>
-
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/os/child.hpp"
 
@@ -21,7 +19,7 @@ void DatabaseAside::move(bool for_good) {
                               "PostgreSQL's data was not moved aside: " + noted.error());
   const std::string aside = s.postgres_data_dir + kOldCopyDirectory;
   const std::string folder = for_good ? aside + "/" + kKeptForGood : aside;
-  run(moves_, {"set-database-aside", s.postgres_data_dir, aside, folder},
+  run(moves_, {"set-database-aside", s.postgres_data_dir, folder},
       "PostgreSQL's data was moved aside to " + folder + ".", [this] {
         set_on_trial(context_.settings, Repaired::kDatabase, true);
         context_.feed(supervisor::DatabaseSetAside{});
@@ -43,7 +41,10 @@ void DatabaseAside::delete_old_copy() {
   run(deletes_, std::move(command),
       "The old copies in " + aside +
           " were deleted, because they were a day old or their space was needed.",
-      [aside] { ::rmdir(aside.c_str()); });
+      [this, aside] {
+        // It fails if the folder has other content. The daemon itself would hang on a frozen disk.
+        run_child(context_, {{"rmdir", aside}, "/dev/null", kAsideDeadline}, [](const Done&) {});
+      });
 }
 
 void DatabaseAside::delete_old_version() {

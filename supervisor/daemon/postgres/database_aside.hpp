@@ -10,14 +10,12 @@ class DatabaseAside {
  public:
   explicit DatabaseAside(const Context& context) : context_(context) {}
 
-  // These do nothing while earlier work runs. The agent then asks again, or goes on to its next
-  // remedy.
+  // These do nothing while the program of an earlier order runs. The agent then asks again, or goes
+  // on to its next remedy. The programs lock the data directory against all others.
   void give(const supervisor::GiveFirstAid& aid);
   void move(bool for_good);
   void delete_old_copy();
   void delete_old_version();
-  // Patroni must not start meanwhile.
-  bool moves() const { return moves_; }
 
  private:
   void run(bool& running, std::vector<std::string> command, const std::string& success,

@@ -95,10 +95,7 @@ class Node {
   void perform(const supervisor::ArchiveEtcdData& aside) { etcd_.handle(aside); }
   void perform(const supervisor::RestoreEtcd& restore) { etcd_.handle(restore); }
   void perform(const supervisor::AskPostgres& ask) { patroni_api_.handle(ask); }
-  void perform(const supervisor::RunPatroni& run) {
-    if (!aside_.moves())
-      patroni_.handle(run);
-  }
+  void perform(const supervisor::RunPatroni& run) { patroni_.handle(run); }
   void perform(const supervisor::StopPatroni& stop) { patroni_.handle(stop); }
   void perform(const supervisor::SwitchOver& order) { patroni_api_.handle(order); }
   void perform(const supervisor::RestartPostgres& order) { patroni_api_.handle(order); }

@@ -4,6 +4,7 @@ import pytest
 from waiting import run
 
 pytestmark = pytest.mark.xdist_group("first_aid")
+ASIDE = "pgsql_tmp.set-aside"
 SCRATCH = "pg_dynshmem pg_notify pg_replslot pg_serial pg_snapshots pg_stat pg_stat_tmp pg_subtrans"
 FOLDERS = [*SCRATCH.split(), "pg_commit_ts", "pg_logical/snapshots", "pg_logical/mappings", "pg_wal/archive_status", "pg_wal/summaries"]
 FILES = ["postmaster.pid", "postmaster.opts", "current_logfiles", "current_logfiles.tmp", "postgresql.auto.conf.tmp", "base/5/PG_VERSION",
@@ -71,22 +72,29 @@ def test_caches_of_the_catalogs_are_removed_while_postgresql_runs(shell):
 
 @pytest.mark.parametrize("content", [
     "", "mkdir -p lost+found pgsql_tmp.set-aside/old", "mkdir .new", "mkdir pg_wal base; touch backup_label PG_VERSION",
+    f"mkdir -p global {ASIDE}/pgsql_tmp.upgrade/work; touch PG_VERSION global/pg_control {ASIDE}/pgsql_tmp.upgrade/work/switching",
     "mkdir global .new; touch PG_VERSION global/pg_control", "mkdir global; touch global/pg_control",
     "mkdir global; touch PG_VERSION global/pg_control backup_label backup_manifest.tmp", f"mkdir {SCRATCH}; touch pg_stat/unknown"])
 def test_directory_without_a_complete_database_is_left_alone(shell, content):
     shell(f'empty\n{content}\nbefore=$(find); clear; [ "$before" = "$(find)" ]')
 
 
+def test_nothing_is_mended_without_the_lock(shell):
+    said = shell("""fresh; rm -r pg_notify; touch postmaster.pid
+                    flock . first-aid clear $PGDATA 2>&1 || ls -d pg_notify postmaster.pid || true""")
+    assert said == "first-aid: another program works in /tmp/data, so nothing is done there now\npostmaster.pid\n"
+
+
 def test_scratch_folders_without_a_database_are_removed(shell):
     assert shell(f"""empty; mkdir {SCRATCH} pgsql_tmp.set-aside
-                     touch pg_stat_tmp/fluxpg-reserve patroni.dynamic.json; clear; ls -A""") == "pgsql_tmp.set-aside\n"
+                     touch pg_stat_tmp/fluxpg-reserve patroni.dynamic.json; migrate-volume $PGDATA; ls -A""") == "pgsql_tmp.set-aside\n"
 
 
-@pytest.mark.parametrize("megabytes, into, kept", [(1, "aside", "1"), (30, "aside", "0"), (1, "aside/own-commits", "1")])
+@pytest.mark.parametrize("megabytes, into, kept", [(1, ASIDE, "1"), (30, ASIDE, "0"), (1, f"{ASIDE}/own-commits", "1")])
 def test_tablespace_is_set_aside_if_it_fits(image, megabytes, into, kept):
-    script = f"""cd /data; mkdir -p base global pg_tblspc aside /space/PG_17; touch PG_VERSION; ln -s /space pg_tblspc/16500
-        head -c {megabytes}M /dev/zero > /space/PG_17/rows; set-database-aside /data /data/aside /data/{into}
+    script = f"""cd /data; mkdir -p base global pg_tblspc /space/PG_17; touch PG_VERSION; ln -s /space pg_tblspc/16500
+        head -c {megabytes}M /dev/zero > /space/PG_17/rows; set-database-aside /data /data/{into}
         cp -a /data/{into}/2* /tmp/copy; echo $(ls /space) $(ls /data) $(find -L /tmp/copy/pg_tblspc -path '*/16500/PG_17/rows' | wc -l)"""
     done = run("docker", "run", "--rm", "--no-healthcheck", "--network=none", "--user=postgres", "--tmpfs=/data:size=20m,mode=1777",
                "--tmpfs=/space:size=40m,mode=1777", image, "sh", "-ec", script)
-    assert done.stdout.split() == ["aside", kept]
+    assert done.stdout.split() == [ASIDE, kept]

@@ -1,6 +1,7 @@
 """A node that makes no progress returns by itself, whatever has happened to it. FLUXPG_SEEDS=A-B selects the random damages."""
 import os
 import random
+import re
 import shutil
 import time
 
@@ -14,6 +15,9 @@ OWN_COMMITS = "postgres/pgsql_tmp.set-aside/own-commits"
 BY_HAND = """PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH; cd /data; rm standby.signal; touch /tmp/none
 pg_ctl start -D . -o '--config-file=/tmp/none --hba-file=/data/pg_hba.conf -c max_connections=500 -c wal_level=logical -k /tmp'
 pg_ctl stop -D ."""
+SLOW_REWIND = """cd /usr/lib/postgresql/$PG_MAJOR/bin; mv pg_rewind real_rewind
+printf '#!/bin/sh\\nwhile [ "$1" = -D ] && [ ! -e /tmp/go-on ]; do sleep 0.2; done\\nexec %s "$@"' $PWD/real_rewind > pg_rewind
+chmod +x pg_rewind"""
 TEN_MINUTES = 600
 
 
@@ -131,6 +135,24 @@ def test_rewind_brings_a_promoted_standby_back(cluster):
     node.exec("supervisorctl", "start", "updater")
     wait_until_it_replays(node, primary)
     assert node.sql("SELECT to_regclass('dropped')") is None and not was_set_aside(node)
+
+
+def test_rewind_outlasts_a_restart_of_the_daemon(cluster):
+    primary, (node, _) = cluster.primary(), cluster.standbys()
+    node.exec("patronictl", "pause", "--wait")
+    node.sql("SELECT pg_promote()")
+    node.exec("psql", "-Upostgres", "-c", "SET synchronous_commit = local; CREATE TABLE dropped ()")
+    node.exec("supervisorctl", "stop", "updater")
+    node.exec("sh", "-ec", SLOW_REWIND)
+    node.exec("sh", "-c", "first-aid rewind /var/lib/postgresql/data > /tmp/rewind.log 2>&1 &")
+    wait_until("pg_rewind has begun", lambda: (node.folder / "postgres/.DS_Store").exists())
+    primary.exec("patronictl", "resume")
+    node.exec("supervisorctl", "start", "updater")
+    said = wait_until("Patroni has looked", lambda: re.search("another program works|pg_rewind was interrupted", node.log("patroni")))
+    assert said[0] == "another program works"
+    node.exec("touch", "/tmp/go-on")
+    wait_until_it_replays(node, primary)
+    assert node.sql("SELECT to_regclass('dropped')") is None and not list(node.folder.glob("postgres/pgsql_tmp.set-aside/2*"))
 
 
 def test_slot_of_an_absent_standby_that_holds_dead_rows_is_named(cluster):

@@ -5,12 +5,14 @@ It replaces these functions of ours, so that suite does not exercise them:
 - race.unless_decided and race.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
 - All of last_settings and auto_conf: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of server messages: some tests replace `open`.
-- The mark of a rewind: some tests have no data directory.
+- The mark of a rewind, the lock, and the look at what the data directory holds: some tests have no such directory.
 - The questions before a clone, and the move of its files: the mock of pg_basebackup makes no folder, and counts its calls.
 
 Also, passwords are not hashed, a postmaster has no consumers or sessions to end, and the check right after Ha.acquire_lock always finds
 the key.
 """
+import contextlib
+import inspect
 import os
 from unittest.mock import Mock
 
@@ -73,7 +75,11 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(rewinding, "begin", Mock())
     monkeypatch.setattr(rewinding, "end", Mock())
     monkeypatch.setattr(server_messages, "_append", Mock())
-    monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
     monkeypatch.setattr(race, "unless_decided", lambda _, ask, voters: ask(voters))
     monkeypatch.setattr(race, "node_of", node_of)
     monkeypatch.setattr(race, "wait_for_leader", Mock())
+    monkeypatch.setattr(data_directory, "locked", lambda _: contextlib.nullcontext())
+    monkeypatch.setattr(data_directory, "lock_unless_served", Mock())
+    monkeypatch.setattr(data_directory, "examine", lambda _: None)
+    monkeypatch.setattr(data_directory, "set_aside", lambda _: False)
+    monkeypatch.setattr(Postgresql, "start", inspect.unwrap(Postgresql.start))

@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 from .. import contract
-from ..common import cluster, host, majors, private_server
+from ..common import cluster, data_lock, host, majors, private_server
 from ..common.errors import Failed
 from . import column_versions, finishing, new_data, processes, programs, progress, servers, statistics, work
 from .layout import SOCKETS, Layout, major_of, system_id
@@ -30,7 +30,8 @@ def _upgrade(layout: Layout, major: int, fixed: dict[str, str], before: finishin
     old = fixed | servers.SMALL | servers.private(layout.data, SOCKETS)
     new = fixed | servers.SMALL | servers.private(layout.new, SOCKETS) | {"archive_mode": "off"}
     options = ["-o", programs.server_options(old), "-O", programs.server_options(new), *statistics.options(before.keeps_statistics)]
-    programs.pg_upgrade(layout.data, layout.new, SOCKETS, options, progress.of_copy(layout, major))
+    with data_lock.held(layout.data):  # pg_upgrade starts the old server
+        programs.pg_upgrade(layout.data, layout.new, SOCKETS, options, progress.of_copy(layout, major))
     work.require_old_at_rest(layout)
     work.restore_options(layout)
 

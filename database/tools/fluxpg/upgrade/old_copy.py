@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 from .. import contract
-from ..common import files, host, majors
+from ..common import data_lock, files, host, majors
 from . import obstacles, processes, supervised, work
 from .layout import NOT_OF_DATABASE, Layout, system_id, tablespace_links, version_folders
 
@@ -80,12 +80,13 @@ def retire(layout: Layout, identifier: str) -> None:
     obstacles.require_movable(layout.data)
     work.discard(layout)
     supervised.end_quickly(layout.data)
-    files.remove(layout.data / contract.RESERVE)  # on a full disk, the new folder needs its room
-    is_resumed = not (layout.data / "PG_VERSION").exists() and not (layout.before / "global").exists()
-    if not is_resumed:
-        delete(layout)
-    layout.before.mkdir(parents=True, exist_ok=True)
-    files.sync(layout.before.parent)
-    move_all_but_global(layout.data, layout.before)
-    _empty_tablespaces(layout.before)
-    move_global(layout.data, layout.before)
+    with data_lock.held(layout.data):
+        files.remove(layout.data / contract.RESERVE)  # on a full disk, the new folder needs its room
+        is_resumed = not (layout.data / "PG_VERSION").exists() and not (layout.before / "global").exists()
+        if not is_resumed:
+            delete(layout)
+        layout.before.mkdir(parents=True, exist_ok=True)
+        files.sync(layout.before.parent)
+        move_all_but_global(layout.data, layout.before)
+        _empty_tablespaces(layout.before)
+        move_global(layout.data, layout.before)

@@ -5,7 +5,7 @@ The folders are the journal. While `old` exists in the work folder, all in the d
 import os
 
 from .. import contract
-from ..common import files
+from ..common import data_lock, files
 from ..common.errors import Failed
 from . import old_copy, supervised, work
 from .layout import Layout
@@ -33,11 +33,12 @@ def switch(layout: Layout) -> None:
     if not layout.ready.exists() and not layout.switching.exists():
         raise Failed("this node has no complete copy of the new database to switch to; it must clone")
     supervised.end_quickly(layout.data)
-    if not layout.switching.exists():
-        old_copy.delete(layout)
-        layout.switching.hardlink_to(layout.ready)  # a second name needs no room
-    files.sync(layout.work)
-    if layout.old.exists():
-        _move_old_out(layout)
-    _move_new_in(layout)
-    work.remove(layout)
+    with data_lock.held(layout.data):
+        if not layout.switching.exists():
+            old_copy.delete(layout)
+            layout.switching.hardlink_to(layout.ready)  # a second name needs no room
+        files.sync(layout.work)
+        if layout.old.exists():
+            _move_old_out(layout)
+        _move_new_in(layout)
+        work.remove(layout)

@@ -4,7 +4,7 @@ fluxpg_test(health_test quick LINK fluxpg_checks fluxpg_proxy fluxpg_certificate
   SOURCES health/diagnosis_test.cpp health/disk_test.cpp health/pages_test.cpp ../core/postgres/health/cluster_view_test.cpp
           postgres/sample_test.cpp postgres/slots_test.cpp proxy/certificate_pair_test.cpp proxy/rules_test.cpp
           proxy/placement_formats_test.cpp proxy/dead_connections_test.cpp os/many_bulletins_test.cpp health/port_schedule_test.cpp
-          os/child_test.cpp)
+          health/data_directory_test.cpp os/child_test.cpp)
 fluxpg_test(observe_test quick LINK fluxpg_observe fluxpg_ctl fluxpg_http_server
   SOURCES observe/alerter_test.cpp observe/chronicler_test.cpp observe/journal_test.cpp observe/webhook_test.cpp observe/relay_test.cpp
           observe/rules_test.cpp observe/server_test.cpp observe/wait_log_test.cpp)

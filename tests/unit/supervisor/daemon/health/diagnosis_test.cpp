@@ -5,7 +5,6 @@
 
 #include "gossip/net/keys.hpp"
 #include "supervisor/daemon/etcd/damaged_files.hpp"
-#include "supervisor/daemon/health/data_directory.hpp"
 #include "supervisor/daemon/health/evidence.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
@@ -164,30 +163,7 @@ TEST(Evidence, WhatACloneCannotCureComesFirst) {
   }
 }
 
-// 288 bytes of 1 with their CRC-32C.
-std::string sound_control() { return std::string(288, '\1') + "\xae\x2a\x97\x2c" + std::string(7900, '\0'); }
-
-std::optional<Cause> of_files(const std::string& version, const std::string& control, const std::string& other = "postgresql.conf") {
-  const test::Scratch scratch;
-  std::filesystem::create_directory(scratch / "global");
-  scratch.write("PG_VERSION", version);
-  scratch.write("global/pg_control", control);
-  scratch.write(other, "");
-  return cause_in(inspect_data_directory(scratch / "", 17).symptom);
-}
-
-TEST(DataDirectory, ControlFileAndVersionAreChecked) {
-  EXPECT_EQ(of_files("17\n", sound_control()), std::nullopt);
-  EXPECT_EQ(of_files("17\n", sound_control().replace(3, 1, "x")), Cause::kDamage);
-  EXPECT_EQ(of_files("17\n", std::string(8192, '\0')), Cause::kDamage);
-  EXPECT_EQ(of_files("17\n", ""), Cause::kDamage);
-  EXPECT_EQ(of_files("noise", sound_control()), Cause::kDamage);
-  EXPECT_EQ(of_files("17\n", "", "backup_manifest.tmp"), std::nullopt) << "a clone runs";
-}
-
-TEST(DataDirectory, OtherVersionIsNoDamage) {
-  EXPECT_EQ(of_files("18\n", "another layout"), Cause::kFormat);
-  EXPECT_EQ(of_files("9.6\n", sound_control()), Cause::kFormat);
+TEST(Symptom, OtherVersionIsNoDamage) {
   EXPECT_EQ(of_etcd("invalid downgrade; server version is lower than that of the WAL", ""), Cause::kFormat);
 }
 
