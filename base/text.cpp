@@ -29,6 +29,16 @@ bool has_control(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) { return std::iscntrl(c) != 0; });
 }
 
+bool opens_with(std::string_view text, std::initializer_list<std::string_view> any) {
+  return std::ranges::any_of(any,
+                             [text](std::string_view words) { return text.starts_with(words); });
+}
+
+bool mentions(std::string_view text, std::initializer_list<std::string_view> any) {
+  return std::ranges::any_of(
+      any, [text](std::string_view words) { return text.find(words) != std::string_view::npos; });
+}
+
 std::string printable(std::string_view text) {
   std::string result;
   while (!text.empty()) {

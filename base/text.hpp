@@ -12,6 +12,8 @@ std::string lower_case(std::string_view text);
 // Valid UTF-8 without a zero byte, as PostgreSQL demands it of a text.
 bool is_utf8(std::string_view bytes);
 bool has_control(std::string_view text);
+bool opens_with(std::string_view text, std::initializer_list<std::string_view> any);
+bool mentions(std::string_view text, std::initializer_list<std::string_view> any);
 
 // Puts '?' for each control character, also for those of Unicode. Text from outside then stays one
 // line in a log, and cannot control the reader's terminal.

@@ -20,10 +20,10 @@ function(fluxpg_unit name)
 endfunction()
 
 # The longest come first, so that no core idles at the end.
-fluxpg_unit(fluxpg_daemon certificates etcd os status etcd_process postgres proxy observe checks runtime)
+fluxpg_unit(fluxpg_daemon certificates etcd os clients probes performers output runtime)
 # tests/house looks for clocks and sockets in the next three, so they may have only pure code.
-fluxpg_unit(fluxpg_cores verdict gossip_core discovery interface wording observation ballot membership bootstrap recovery member health
-            failover database repair maintenance upgrade agent)
+fluxpg_unit(fluxpg_cores verdict gossip_core discovery interface wording observation view ballot membership bootstrap recovery member health
+            failover database repair maintenance upgrade disk variables routing agent)
 fluxpg_unit(fluxpg_formats etcd_types record gossip_wire)
 fluxpg_unit(fluxpg_texts render report)
 fluxpg_unit(fluxpg_shared files keys gossip_net discovery_poll http_server config status_protocol)  # by fluxpgd and fluxpgctl

@@ -3,9 +3,9 @@
 // Other nodes ask for this node by its name, so the name in the TLS handshake tells them apart.
 // `fluxpgctl proxy` does not know that name, and asks for a fixed one.
 //
-// fluxpgd writes the file (supervisor/daemon/proxy/own_certificate.cpp). It has a line with the
-// node's name, and then the key and the chain. Each connection reads it, so a renewal needs no
-// reload.
+// fluxpgd writes the file (supervisor/daemon/performers/proxy/own_certificate.cpp). It has a line
+// with the node's name, and then the key and the chain. Each connection reads it, so a renewal
+// needs no reload.
 #include <postgres.h>
 
 #include <fluxpg/contract.h>

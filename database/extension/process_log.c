@@ -1,7 +1,7 @@
 // Copies the messages of the server's own processes into a file that no session writes to.
 //
 // fluxpgd and Patroni judge a database by that file: see
-// supervisor/daemon/health/symptom.hpp. It has one JSON object on each line.
+// supervisor/daemon/probes/diagnosis/symptom.hpp. It has one JSON object on each line.
 //
 // The ordinary log is no evidence, because any client can put text into it. A session, an
 // autovacuum worker and a background worker may all run a client's code, so none of them is heard

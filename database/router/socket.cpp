@@ -59,7 +59,8 @@ std::optional<int> Socket::accept() {
 }
 
 bool Socket::follow(const Link& link, const std::string& path) {
-  if (std::exchange(link_, link.number) == link.number)
+  const auto before = std::exchange(link_, link.number);
+  if (before == link.number)
     return true;
   close();
   if (!link.is_open())

@@ -76,9 +76,9 @@ struct Bulletin {
   NodeId from;
   std::string topic;
   std::string text;  // empty: the sender has nothing to say about it any more
-  // The next repetition may take so much longer than usual. nullopt: the sender needs all bulletins
-  // at the full rate.
+  // The next repetition may take so much longer than usual.
   std::optional<std::uint32_t> grace_ms = {};
+  std::optional<ClusterId> cluster = {};  // to which the sender belongs
   bool operator==(const Bulletin&) const = default;
 };
 

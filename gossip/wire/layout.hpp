@@ -139,7 +139,7 @@ void layout(auto& a, Is<gossip::StatusLine> auto& v) {
 }
 
 void layout(auto& a, Is<gossip::Bulletin> auto& v) {
-  a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}, v.grace_ms);
+  a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}, v.grace_ms, v.cluster);
 }
 
 void layout(auto& a, Is<gossip::ListRequest> auto& v) {

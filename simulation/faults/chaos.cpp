@@ -134,8 +134,10 @@ std::string unsettled(const Simulation& sim, const Replication& replication) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     if (sim.host(i).patroni && replication.primary() != i && !replication.streams(i))
       return sim.host(i).name + " does not stream";
+    if (sim.host(i).patroni && sim.host(i).daemon && !replication.leads_clients_to_primary(i))
+      return sim.host(i).name + " does not lead its clients to the primary";
   }
-  return replication.has_planned_work() ? "the change of secret does not end" : "";
+  return replication.changes_secret() ? "the change of secret does not end" : "";
 }
 
 bool has_database_left(const Simulation& sim) {

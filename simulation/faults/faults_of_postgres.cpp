@@ -50,6 +50,15 @@ void change_setting(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) {
 void change_secret(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) {
   sim.replication()->change_secret();
 }
+void change_password(Sim& sim, std::size_t /*host*/, Duration lasts) {
+  sim.replication()->change_password(lasts);
+}
+void mistype_password(Sim& sim, std::size_t host, Duration lasts) {
+  sim.replication()->mistype_password(host, lasts);
+}
+void alter_role(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) {
+  sim.replication()->alter_role_of_replication();
+}
 void slow_restart(Sim& sim, std::size_t host, Duration lasts) {
   sim.replication()->slow_restart(host, lasts);
 }
@@ -57,8 +66,9 @@ void slow_restart(Sim& sim, std::size_t host, Duration lasts) {
 void change_to_bad_setting(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) {
   sim.replication()->change_to_bad_setting();
 }
+template <Replication::Damage kDamage = Replication::Damage::kTable>
 void damage_pages(Sim& sim, std::size_t host, Duration /*lasts*/) {
-  sim.replication()->damage_pages(host, true);
+  sim.replication()->damage_pages(host, true, kDamage);
 }
 void rot_pages(Sim& sim, std::size_t host, Duration /*lasts*/) {
   sim.replication()->damage_pages(host, false);
@@ -163,6 +173,10 @@ std::vector<FaultKind> faults_of_postgres() {
        on_host<order<supervisor::Work::kRestart>>},
       {"setting-changes", "all nodes get a setting that needs a restart", on_host<change_setting>},
       {"secret-changes", "all nodes must restart twice for a new secret", on_host<change_secret>},
+      {"password-changes", "the nodes get a new password, one by one", on_host<change_password>},
+      {"password-mistyped", "only the primary has a new password, for a while",
+       on_primary<mistype_password>},
+      {"role-altered", "a user takes a right from the role of replication", on_host<alter_role>},
       {"restart-is-slow", "the next planned restart of the node's PostgreSQL takes this long",
        on_host<slow_restart>},
       {"setting-is-bad", "all nodes get a setting with which PostgreSQL does not start",
@@ -177,8 +191,12 @@ std::vector<FaultKind> faults_of_postgres() {
        on_host<hinder<Hindrance::kCurse>>},
       {"process-stopped", "one process of PostgreSQL is stopped; for more than 30 s: by a debugger",
        on_host<freeze_process>},
-      {"pages-damaged", "a table on this node has a damaged page", on_host<damage_pages>},
-      {"primary-damaged", "a table on the primary has a damaged page", on_primary<damage_pages>},
+      {"pages-damaged", "a table on this node has a damaged page", on_host<damage_pages<>>},
+      {"primary-damaged", "a table on the primary has a damaged page", on_primary<damage_pages<>>},
+      {"index-damaged", "an index on this node has a damaged page",
+       on_host<damage_pages<Replication::Damage::kIndex>>},
+      {"map-damaged", "a visibility map on this node has a damaged page",
+       on_host<damage_pages<Replication::Damage::kMap>>},
       {"pages-rot", "a table on this node has a damaged page, which no query reads",
        on_host<rot_pages>},
       {"wal-lost", "the primary has deleted the WAL that this standby needs", on_host<lose_wal>},

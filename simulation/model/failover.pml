@@ -302,7 +302,7 @@ end:
 #endif
 }
 
-/* ---------- a standby's Patroni races for the free key (_is_healthiest_node in ha.py) ---------- */
+/* ---------- a standby's Patroni races for the free key (decide in election.py) ---------- */
 #define OVER       asked[i] = 0; votes[i] = 0; pos[i] = 0; voters[i] = 0; need[i] = 0
 #ifdef LIVE
 #define SILENT     false

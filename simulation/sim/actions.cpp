@@ -12,6 +12,17 @@ etcd::Result failure(etcd::ErrorKind kind, std::string message) {
   return unexpected(etcd::Error{kind, std::move(message)});
 }
 
+template <class Action, class... These>
+concept AnyOf = (std::same_as<Action, These> || ...);
+// The model has no proxy, no cores, no files of reserves or secrets, and no logical slots.
+template <class Action>
+concept IsNotPlayed =
+    AnyOf<Action, supervisor::RouteClients, supervisor::WatchServer, supervisor::LetPrimaryStop,
+          supervisor::RunPool, supervisor::KeepPoolRole, supervisor::KillRouter,
+          supervisor::EndConnections, supervisor::ShareCores, supervisor::ResizeReserves,
+          supervisor::LimitDumps, supervisor::ReplicateWith, supervisor::KeepSecrets,
+          supervisor::ReadSetupFiles, supervisor::AdvanceSlots>;
+
 bool only_reads(const etcd::Call& call) {
   return std::holds_alternative<etcd::GetStatus>(call) ||
          std::holds_alternative<etcd::ListMembers>(call) ||
@@ -41,6 +52,16 @@ std::size_t Simulation::host_called(const std::string& name) const {
   return static_cast<std::size_t>(std::ranges::find_if(hosts_, is_called) - hosts_.begin());
 }
 
+template <class Action>
+void Simulation::dispatch(std::size_t index, Action& action) {
+  if constexpr (requires { replication_->perform(index, action); }) {
+    CHECK(replication_);
+    replication_->perform(index, action);
+  } else if constexpr (!IsNotPlayed<Action>) {
+    perform(index, action);
+  }
+}
+
 void Simulation::perform(std::size_t index, supervisor::Actions actions) {
   const std::uint64_t life = hosts_[index].life;
   for (std::size_t i = 0; i < actions.size(); ++i) {
@@ -51,7 +72,7 @@ void Simulation::perform(std::size_t index, supervisor::Actions actions) {
       return kill_daemon(index);
     }
     invariants_->saw(index, action);
-    std::visit([&](auto& what) { perform(index, what); }, action);
+    std::visit([&](auto& what) { dispatch(index, what); }, action);
     if (!lives(index, life))
       return;
     if (!std::holds_alternative<supervisor::Persist>(action))
@@ -100,6 +121,22 @@ void Simulation::perform(std::size_t index, supervisor::Send& action) {
   const std::uint64_t route = std::get<gossip::Route>(action.to).value;
   const std::size_t to = (route & ((1U << kHostBits) - 1)) - 1;
   send(index, to, route >> kHostBits, {}, std::move(action.message));
+}
+
+void Simulation::perform(std::size_t from, const supervisor::SendReport& action) {
+  for (const supervisor::SendReport::Reader& reader : action.readers) {
+    const std::size_t to = host_at(reader.endpoint.address);
+    if (to == hosts_.size() || !network_.passes(from, to, Service::kGossip) ||
+        network_.loses(from, to, random_))
+      continue;
+    supervisor::ReportHeard heard{hosts_[from].signing->id(), action.part, action.cluster,
+                                  reader.grace};
+    queue_.in(network_.delay(from, to, random_),
+              [this, to, input = supervisor::Input(std::move(heard))] {
+                if (!network_.is_closed(to, Service::kGossip))
+                  feed(to, hosts_[to].life, input);
+              });
+  }
 }
 
 // `to_life`: only this run of the daemon has the connection; 0: any run.

@@ -28,8 +28,10 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.first_database = options_.first_database;
   config.rules = options_.rules;
   config.placement = options_.placement;
-  if (replication_)
+  if (replication_) {
     config.upgrade = replication_->upgrade_settings(index);
+    config.dumps = replication_->dump_settings();
+  }
   if (options_.setup_steps)
     config.setup = options_.setup_steps();
   config.gossip = options_.gossip;
@@ -85,6 +87,8 @@ void Simulation::handle(std::size_t index, const supervisor::Input& input) {
   supervisor::Actions actions = daemon.handle(clocks(index), input);
   invariants_->saw_signed(index, actions);
   perform(index, std::move(actions));
+  if (lives(index, life) && replication_)
+    note_upgrade_stage(index);
   if (!lives(index, life))
     return;
   plan_tick(index);
@@ -154,7 +158,7 @@ void Simulation::see_processes(std::size_t index, std::uint64_t life) {
   queue_.in(stopped ? kLateTimer : seconds(1), [this, index, life] { see_processes(index, life); });
 }
 
-// Like the daemon's service: a member reports the live nodes whose ports have failed twice in a
+// Like the daemon's probe: a member reports the live nodes whose ports have failed twice in a
 // row.
 void Simulation::try_ports(std::size_t index, std::uint64_t life) {
   if (!lives(index, life))

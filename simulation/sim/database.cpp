@@ -171,11 +171,6 @@ void Simulation::perform(std::size_t index, const supervisor::RestartPostgres& a
       [this, index, life = hosts_[index].life](const auto& answer) { feed(index, life, answer); });
 }
 
-void Simulation::perform(std::size_t index, const supervisor::RestartPrograms&) {
-  CHECK(replication_);
-  replication_->restart_programs(index);
-}
-
 void Simulation::perform(std::size_t index, const supervisor::SetDatabaseAside& action) {
   if (!replication_)
     return violate("sound-data-stays", hosts_[index].name);
@@ -199,21 +194,6 @@ void Simulation::perform(std::size_t index, const supervisor::CompareWal&) {
   queue_.in(milliseconds(200), [this, index, life = hosts_[index].life] {
     feed(index, life, replication_->compare_wal(index));
   });
-}
-
-void Simulation::perform(std::size_t index, const supervisor::AskForSoundCopy& action) {
-  if (replication_)
-    replication_->ask_for_sound_copy(index, action.id);
-}
-
-void Simulation::perform(std::size_t index, const supervisor::EndQuery&) {
-  CHECK(replication_);
-  replication_->end_query(index);
-}
-
-void Simulation::perform(std::size_t index, const supervisor::FreeWal& action) {
-  CHECK(replication_);
-  replication_->free_wal(index, action);
 }
 
 void Simulation::perform(std::size_t index, const supervisor::GiveFirstAid& action) {

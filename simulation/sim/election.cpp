@@ -65,7 +65,7 @@ Replication::Position Replication::position(std::size_t host) const {
 }
 
 // Asks the voters, and takes the leader key if enough of them have no more than this node
-// (_is_healthiest_node in ha.py).
+// (`decide` in election.py).
 void Replication::race(std::size_t host, const PatroniKeys& keys) {
   if (obeys(PatroniRule::kVoterIsDetached))
     set_upstream(host, std::nullopt);

@@ -24,6 +24,9 @@ inline constexpr ExcuseText kExcuses[] = {
     {"no-database-left", "Every copy of the database was lost, so no commit is expected."},
     {"standby-just-failed",
      "Planned work took down the last standby, because the other one had failed in the last 20 s."},
+    {"first-step-to-secret",
+     "The last standby took its first step to a new secret, after it had waited three minutes for "
+     "a node that was down."},
     {"clock-leapt-in-repair",
      "A repaired node released the maintenance lock early, because its clock jumped past its 20 s "
      "wait."},

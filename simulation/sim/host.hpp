@@ -44,16 +44,10 @@ struct Daemon {
   std::uint64_t ticks_this_second = 0;
   TimePoint second_began{};
   bool has_run = false;  // false while its machine has been stopped ever since its start
-  std::optional<supervisor::Work> announced;
-  supervisor::UpgradeReport upgrade;
+  supervisor::UpgradeStage upgrade_stage = supervisor::UpgradeStage::kNone;
   supervisor::PortsSeen failed_ports;  // at the last try
   supervisor::PortsSeen closed_ports;  // as the agent was told
-  struct ToldVitals {
-    supervisor::health::Report report;
-    TimePoint at{}, news_at{}, due_at{};
-    std::uint64_t life = 0;  // of the reader
-  };
-  std::map<std::size_t, ToldVitals> told_vitals;  // by host, of those that do not get the full rate
+
   ClaimWatch claim;
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too

@@ -101,6 +101,13 @@ inline constexpr InvariantText kInvariants[] = {
     {"way-back-stays",
      "The last dump or the old version is given up only on a nearly full disk, and only if that "
      "makes room for writes."},
+    {"last-dump-stays",
+     "A node's last dump goes only as a way back that is given up, never because it has expired or "
+     "is in the way."},
+    {"writers-stay", "Sessions are ended for filling the disk only while writes are refused."},
+    {"readers-stay", "A standby ends its idle readers only if they then get a better server."},
+    {"password-is-agreed",
+     "A password that only one node has may be mistyped, and would lock the application out."},
     {"wal-stays",
      "WAL is discarded only beside a sound copy or for a write that needs its room, step by step, "
      "and never under a commit."},

@@ -122,9 +122,8 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
                                                    : "uninitialized";
   const bool waits = node.role == Role::kPrimary && node.needed > 0 && node.alone_since != kNever;
   const std::string value =
-      R"({"conn_url":"postgres://)" + seen_.host(host).name +
-      R"(:5432/postgres","knows_absent":true,"role":")" + role + R"(","api_url":"https://)" +
-      seen_.host(host).address + ":8008\"" +
+      R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","role":")" + role +
+      R"(","api_url":"https://)" + seen_.host(host).address + ":8008\"" +
       (node.standing.empty() ? "" : R"(,"tags":{"standing":")" + node.standing + "\"}") +
       (waits ? R"(,"waits_for_standby":true)" : "") +
       (node.needs_restart ? R"(,"pending_restart":true)" : "") +

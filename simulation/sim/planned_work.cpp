@@ -1,5 +1,6 @@
 // Switchovers, restarts and repairs in the simulated replication, and the invariants about them.
 #include "simulation/sim/replication.hpp"
+#include "supervisor/core/postgres/variables/secret_change.hpp"
 
 namespace fluxpg::simulation {
 
@@ -10,6 +11,8 @@ using Outcome = supervisor::PatroniAnswered::Outcome;
 // After that, a node that is not back has failed.
 constexpr Duration kStillDownByPlan = seconds(20);
 constexpr Duration kLossIsNoticed = seconds(20);  // wal_sender_timeout, and one round of the agent
+constexpr Duration kMoveIsWantedFor = seconds(3);
+constexpr Duration kDrainTakes = seconds(2);  // at most
 constexpr Duration kPatroniPolls = milliseconds(500);
 
 }  // namespace
@@ -47,8 +50,11 @@ void Replication::check_work(std::size_t host, bool planned) {
                         nodes_[*node.upstream].senders.contains(host);
   if (!planned || !confirms || streams || seen_.options().instances < 3 || sim_.over())
     return;
-  has_streamed ? sim_.excuse("standby-just-failed")
-               : sim_.violate("last-standby-stays", "planned work takes " + name + " down");
+  if (has_streamed)
+    return sim_.excuse("standby-just-failed");
+  if (node.secret_steps == 2 && sim_.now() - secret_changed_at_ >= supervisor::kPatienceWithUnwell)
+    return sim_.excuse("first-step-to-secret");
+  sim_.violate("last-standby-stays", "planned work takes " + name + " down");
 }
 
 void Replication::is_back(std::size_t host) {
@@ -82,7 +88,8 @@ void Replication::order_switchover(std::size_t asker, std::size_t primary, std::
   check_work(primary, true);
   sim_.at(soon(), [=, this] {
     if (nodes_[asker].patroni && store_.read().leader == primary && switch_over(successor)) {
-      if (nodes_[primary].awaits_calm)
+      tell_agent(primary, Duration::zero(), supervisor::PrimaryWillStop{kDrainTakes});
+      if (sim_.now() - nodes_[primary].wanted_to_move_at < kMoveIsWantedFor)
         sim_.count("happened: a switchover while the primary wanted to move");
       return await_switchover(successor, sim_.now() + seconds(10), answer);
     }
@@ -128,15 +135,6 @@ void Replication::await_start(std::size_t host, std::uint64_t life, const Answer
   });
 }
 
-void Replication::restart_programs(std::size_t host) {
-  check_work(host, true);
-  sim_.count("happened: a step to a new secret");
-  --nodes_[host].secret_steps;
-  sim_.at(soon(), [this, host] { sim_.input(host, supervisor::StopRequested{}); });
-  sim_.at(milliseconds(500), [this, host] { sim_.stop_container(host); });
-  sim_.at(seconds(3), [this, host] { sim_.start_daemon(host); });
-}
-
 // It never comes back, so no other node waits for that.
 void Replication::stop_after_leave(std::size_t host) {
   check_work(host, seen_.voters() > 1);  // the second of two nodes may leave
@@ -155,22 +153,6 @@ void Replication::set_aside(std::size_t host, bool for_good) {
     nodes_[host].old_copy = seen_.clocks(host).wall;
   drop_data(host);
   nodes_[host].on_trial = true;
-}
-
-void Replication::change_setting() {
-  setting_is_bad_ = false;
-  for (Node& node : nodes_)
-    node.needs_restart = node.role != Role::kDown, node.refuses_setting = false;
-}
-
-void Replication::change_secret() {
-  for (Node& node : nodes_)
-    node.secret_steps = node.patroni ? 2 : 0;
-}
-
-bool Replication::has_planned_work() const {
-  return std::ranges::any_of(
-      nodes_, [](const Node& node) { return node.patroni && node.secret_steps > 0; });
 }
 
 }  // namespace fluxpg::simulation

@@ -35,7 +35,7 @@ void Replication::tick() {
       lease_ends_ = sim_.now() + kTtl;
     }
     if (node.role != Role::kPrimary || node.shuts_down || sim_.now() < node.sick_until ||
-        node.report.refuses)
+        node.room.refuses)
       continue;
     node.wal.commit();
     check_.written(node.wal);

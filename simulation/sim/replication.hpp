@@ -4,6 +4,8 @@
 // Every primary gets a new commit four times per second. It acknowledges a commit when enough
 // standbys have flushed it. Patroni is version 4.0.7 with database/patroni/patches. fluxpg's part
 // is the real code.
+//
+// The same class plays the nodes' disks, dumps, roles and clients, in the files of upkeep/.
 #pragma once
 
 #include <functional>
@@ -15,8 +17,8 @@
 #include "simulation/sim/commits/commit_check.hpp"
 #include "simulation/sim/patroni_keys.hpp"
 #include "simulation/sim/upgrade/upgrading.hpp"
+#include "supervisor/core/postgres/disk/room.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
-#include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/core/postgres/health/traffic_meter.hpp"
 
 namespace fluxpg::simulation {
@@ -79,10 +81,11 @@ class Replication {
   void when(Moment moment, Duration within, std::function<void(std::size_t)> then);
   void end_faults();
 
-  // ailments.cpp
+  // upkeep/ailments.cpp
   void hinder(std::size_t host, Hindrance hindrance);
   // `noticed`: a query has met the page. Otherwise only a search finds it.
-  void damage_pages(std::size_t host, bool noticed);
+  using Damage = supervisor::PagesSeen::Damage::Kind;
+  void damage_pages(std::size_t host, bool noticed, Damage kind = Damage::kTable);
   void lose_wal(std::size_t host);  // no primary has the WAL that this standby needs
   void bring_to_standstill(std::size_t host, Standstill standstill);
   supervisor::ReplicaSeen compare_wal(std::size_t host);
@@ -92,10 +95,11 @@ class Replication {
     nodes_[host].is_frozen = true, nodes_[host].stays_frozen = stays;
   }
   void give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kind kind);
-  void ask_for_sound_copy(std::size_t host, std::uint64_t id);
+  void perform(std::size_t host, const supervisor::ClearMap& order);
+  void perform(std::size_t host, const supervisor::RebuildIndex& order);
   void delete_old_copy(std::size_t host);
 
-  // room.cpp
+  // upkeep/room.cpp
   void pile_up_wal(std::size_t host, Duration lasts) {
     nodes_[host].room.wal_piles_until = sim_.now() + lasts;
   }
@@ -103,11 +107,40 @@ class Replication {
     nodes_[host].room.archive_stops_until = sim_.now() + lasts;
   }
   void run_large_query(std::size_t host) { nodes_[host].room.query_runs = true; }
-  void end_query(std::size_t host) { nodes_[host].room.query_runs = false; }
-  void free_wal(std::size_t host, const supervisor::FreeWal& step);
-  void give_up(std::size_t host, supervisor::WayBack way);
+  void perform(std::size_t host, const supervisor::MeasureWalHolders&);
+  void perform(std::size_t host, const supervisor::LimitWrites& limits) {
+    nodes_[host].room.refuses = limits.refuses;
+  }
+  void perform(std::size_t host, const supervisor::EndQuery&) {
+    nodes_[host].room.query_runs = false;
+  }
+  void perform(std::size_t host, const supervisor::EndWriters&);
+  void perform(std::size_t host, const supervisor::FreeWal& step);
+  void perform(std::size_t host, const supervisor::GiveUpWayBack& order);
   // All nodes get a dump of one size, and then their data grows by the other until the faults end.
   void dump_and_grow(std::uint64_t dump, std::uint64_t growth);
+
+  // upkeep/dumps.cpp
+  supervisor::DumpSettings dump_settings() const;
+  void perform(std::size_t host, const supervisor::DeleteDumps& order);
+  void perform(std::size_t host, const supervisor::RunDumpTask& task);
+
+  // upkeep/variables.cpp
+  // All nodes get a setting that needs a restart, a new secret, or one by one a new password.
+  void change_setting();
+  void change_secret();
+  void change_password(Duration within);
+  void mistype_password(std::size_t host, Duration lasts);
+  void alter_role_of_replication();
+  void perform(std::size_t host, const supervisor::ReadSettings&);
+  void perform(std::size_t host, const supervisor::RestartPrograms&);
+  void perform(std::size_t host, const supervisor::ReadRoles&);
+  void perform(std::size_t host, const supervisor::SetPassword& order);
+  void perform(std::size_t host, const supervisor::MendRoles&);
+  bool changes_secret() const;
+
+  // upkeep/vitals.cpp
+  void perform(std::size_t host, const supervisor::AskOpinion& ask);
 
   // copies.cpp
   void write_to(Repository& repository);
@@ -117,24 +150,23 @@ class Replication {
   supervisor::CopySeen read_copy(std::size_t host) const;
   supervisor::CopySeen end_of(const Wal& wal) const;
 
-  // clients.cpp
+  // upkeep/clients.cpp
   void run_clients(std::size_t host, Duration lasts);
   void hold_transaction(Duration lasts) { long_transaction_until_ = sim_.now() + lasts; }
+  void perform(std::size_t host, const supervisor::FindMoveObstacle&);
+  void perform(std::size_t host, const supervisor::SetRoute& order);
+  void perform(std::size_t host, const supervisor::EndIdleReaders&);
+  bool leads_clients_to_primary(std::size_t host) const;
 
   // planned_work.cpp: what the agents ask for. `asker` is the agent's host.
   using Answer = std::function<void(const supervisor::PatroniAnswered&)>;
   void order_switchover(std::size_t asker, std::size_t primary, std::size_t successor,
                         const Answer& answer);
   void order_restart(std::size_t asker, std::size_t host, bool if_pending, const Answer& answer);
-  void restart_programs(std::size_t host);
   void stop_after_leave(std::size_t host);
   void set_aside(std::size_t host, bool for_good);
   void configure(std::size_t host, const supervisor::RunPatroni& run);
   std::map<std::string, bool> standbys_of(std::size_t host) const;
-  // All nodes get a setting that needs a restart, or a new secret.
-  void change_setting();
-  void change_secret();
-  bool has_planned_work() const;
 
   // upgrade/steps.cpp
   Upgrading& upgrading(std::size_t host) { return nodes_[host].upgrading; }
@@ -174,10 +206,11 @@ class Replication {
     // By host. This node's own stands for a node that is gone.
     std::map<std::size_t, std::uint64_t> slots;
     std::uint64_t unarchived = 0, temporary = 0;
-    std::uint64_t dump = 0;
+    supervisor::health::DumpFiles dumps;
     std::uint64_t grown = 0, grows_to = 0;  // the data
     TimePoint wal_piles_until{}, archive_stops_until{};
     bool query_runs = false;
+    bool refuses = false;  // writes
     supervisor::health::Budget budget;
     // For the invariant: writes needed the room, even without the temporary files.
     TimePoint was_short_at{};
@@ -198,6 +231,7 @@ class Replication {
     Upgrading upgrading;
     bool needs_restart = false;
     int secret_steps = 0;  // still to do
+    int password = 0;      // the value of its variable
     Duration restart_takes{};
     TimePoint starts_from{};
     bool keeps_data = false;
@@ -208,6 +242,7 @@ class Replication {
     bool on_trial = false, is_frozen = false, stays_frozen = false, refuses_setting = false;
     std::vector<std::uint64_t> searches_for, searched_for;
     TimePoint search_ends{};
+    Damage damage = Damage::kTable;
     bool damage_is_known = false, lacks_wal = false;
     Standstill standstill = Standstill::kNone;
     bool was_unfit = false;  // at the last comparison of its WAL
@@ -220,7 +255,8 @@ class Replication {
     supervisor::health::TrafficMeter::Counts counts;
     std::uint64_t counted_run = 0;
     std::optional<supervisor::health::TrafficMeter> meter;
-    bool awaits_calm = false;
+    TimePoint wanted_to_move_at{};
+    supervisor::ClientRoute route;
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
     std::uint64_t taken_down_run = 0;
@@ -231,7 +267,6 @@ class Replication {
     std::uint64_t daemon_life = 0;  // 0 also while it hangs
     std::uint64_t agent_life = 0;
     supervisor::health::Findings findings;
-    supervisor::health::Report report;
     // PostgreSQL.
     Role role = Role::kDown;
     std::uint64_t run = 0;                // changes when PostgreSQL ends
@@ -313,16 +348,20 @@ class Replication {
   bool write_now(std::size_t host, const etcd::Txn& txn);
   void reach(Moment moment, std::size_t host);
 
-  // vitals.cpp: what the daemon's services measure and ask for.
+  // upkeep/vitals.cpp
   void look_around(std::size_t host);
+  void meet_new_daemon(std::size_t host);
   void examine(std::size_t host);
-  void ration(std::size_t host, std::size_t reader, std::int64_t nodes,
-              supervisor::VitalsHeard& heard);
-  void tell_others(std::size_t host, const supervisor::Input& input, Service service);
-  void ask_for_work(std::size_t host);
+  supervisor::ServerExamined examined(std::size_t host) const;
+  void tell_agent(std::size_t host, Duration after, supervisor::Input input);
 
-  // clients.cpp
+  // upkeep/clients.cpp
   void measure_clients(std::size_t host);
+  void tell_of_server(std::size_t host);
+
+  // upkeep/variables.cpp
+  void tell_of_variables(std::size_t host);
+  void tell_all_of_variables();
 
   // copies.cpp: how a node gets its data.
   void get_data(std::size_t host, const PatroniKeys& keys);
@@ -333,17 +372,20 @@ class Replication {
   void copy_data(std::size_t host, std::size_t primary);
   void end_failed_restore();
 
-  // ailments.cpp
+  // upkeep/ailments.cpp
   void tell_of_data(std::size_t host);
   void check_repair(std::size_t host);
   void rewind_for_agent(std::size_t host);
-  void report_pages(std::size_t host, supervisor::health::Report& report);
+  void search_pages(std::size_t host);
+  void note_request_for_sound_copy(std::size_t host);
+  void mend(std::size_t host, const std::string& path);
   bool has_sound_copy_beside(std::size_t host) const;
 
-  // room.cpp
+  // upkeep/room.cpp
   void use_room(std::size_t host);
-  void report_room(std::size_t host, supervisor::health::Report& report);
-  supervisor::WaysBackSeen ways_back(std::size_t host) const;
+  void measure_disk(std::size_t host);
+  void check_full_disk(std::size_t host, const supervisor::DiskSeen& seen);
+  supervisor::DiskSeen disk_of(std::size_t host) const;
   void check_discard(std::size_t host, const supervisor::FreeWal& step);
 
   // planned_work.cpp
@@ -421,6 +463,12 @@ class Replication {
   bool created_ = false;
   bool setting_is_bad_ = false;
   bool has_clients_ = false;
+  bool plays_variables_ = false;
+  TimePoint secret_changed_at_{};
+  int password_ = 0;  // of the role and its record
+  int newest_password_ = 0;
+  bool role_lacks_rights_ = false;
+  std::uint64_t dump_bytes_ = supervisor::health::kMb;
   TimePoint long_transaction_until_{};
   std::uint64_t ailments_ = 0;
   TimePoint faults_ended_at_{};

@@ -278,6 +278,8 @@ class Simulation : private etcd_model::Surroundings {
 
   // actions.cpp
   void perform(std::size_t host, supervisor::Actions actions);
+  template <class Action>
+  void dispatch(std::size_t host, Action& action);
   void perform(std::size_t host, supervisor::Send& action);
   void finish_writing(std::size_t host, supervisor::Actions rest);
   void perform(std::size_t host, const supervisor::AskEtcd& action);
@@ -290,16 +292,12 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::RunPatroni& action);
   void perform(std::size_t host, const supervisor::StopPatroni& action);
   void perform(std::size_t host, const supervisor::WriteHosts& action);
-  void perform(std::size_t host, const supervisor::RouteClients&) { (void)host; }
   void perform(std::size_t host, const supervisor::Say& action);
   void perform(std::size_t host, const supervisor::SwitchOver& action);
   void perform(std::size_t host, const supervisor::RunSetupStep& action);
   void perform(std::size_t host, const supervisor::EndWalReceiver& action);
   void perform(std::size_t host, const supervisor::RestartPostgres& action);
-  void perform(std::size_t host, const supervisor::RestartPrograms& action);
-  void perform(std::size_t host, const supervisor::AnnounceWork& action) {
-    hosts_[host].daemon->announced = action.work;
-  }
+  void perform(std::size_t host, const supervisor::SendReport& action);
   void perform(std::size_t host, const supervisor::SetDatabaseAside& action);
   void perform(std::size_t host, const supervisor::GiveFirstAid& action);
   // A simulated host has one name for ever, so its Patroni waits until the node that had it before
@@ -313,13 +311,9 @@ class Simulation : private etcd_model::Surroundings {
   }
   void perform(std::size_t host, const supervisor::DeleteOldCopy& action);
   void perform(std::size_t host, const supervisor::CompareWal& action);
-  void perform(std::size_t host, const supervisor::AskForSoundCopy& action);
-  void perform(std::size_t host, const supervisor::EndQuery& action);
-  void perform(std::size_t host, const supervisor::FreeWal& action);
-  void perform(std::size_t host, const supervisor::GiveUpWayBack& action);
   void perform(std::size_t host, const supervisor::RunUpgradeStep& action);
   void perform(std::size_t host, const supervisor::SaveUpgradeAttempts& action);
-  void perform(std::size_t host, const supervisor::AnnounceUpgrade& action);
+  void note_upgrade_stage(std::size_t host);
   void perform(std::size_t, const supervisor::EndPooledSessions&) {
     count("happened: a pool ended its sessions");
   }

@@ -11,7 +11,10 @@ constexpr Duration kSendAgain = milliseconds(300);
 }  // namespace
 
 void Replication::set_role(std::size_t host, Role role) {
+  const bool has_changed = role != nodes_[host].role;
   nodes_[host].role = role;
+  if (has_changed)
+    tell_of_server(host);
   if (role == Role::kPrimary) {
     nodes_[host].lacks_wal = false;
     nodes_[host].standstill = Standstill::kNone;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/expected.hpp"
-#include "supervisor/daemon/status/status_protocol.hpp"
+#include "supervisor/daemon/output/status/status_protocol.hpp"
 
 namespace fluxpg::cli {
 

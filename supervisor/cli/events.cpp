@@ -7,6 +7,7 @@
 #include <set>
 
 #include "supervisor/cli/terminal.hpp"
+#include "supervisor/daemon/os/plain_text.hpp"
 
 namespace fluxpg::cli {
 
@@ -52,14 +53,14 @@ int show_events(const Target& target, const std::string& since, bool json) {
         answer.reply &&
         merged.take(*answer.reply, readers_time_ms() - to_ms(boot_now() - answer.arrived));
     if (!taken)
-      missing += daemon::timeline::plain("The journal of " + answer.name + " is missing. " +
-                                             (answer.reply ? answer.reply->body : answer.why),
-                                         500) +
+      missing += daemon::plain_text("The journal of " + answer.name + " is missing. " +
+                                        (answer.reply ? answer.reply->body : answer.why),
+                                    500) +
                  "\n";
     any = any || taken;
   }
   for (const std::string& name : (*nodes)->roster().without_address())
-    missing += "The journal of " + daemon::timeline::plain(name, 64) +
+    missing += "The journal of " + daemon::plain_text(name, 64) +
                " is missing. No node that answers hears it.\n";
   const std::string text = json ? merged.json() : merged.text();
   if (any)
@@ -88,7 +89,7 @@ std::vector<std::string> JournalNews::fetch(const Ask& ask) {
              (event.unique || std::abs(old.at_ms - event.at_ms) <= daemon::timeline::kSameWithinMs);
     };
     if (std::ranges::none_of(shown_, is_same))
-      texts.push_back(daemon::timeline::plain(event.text, 1000));
+      texts.push_back(daemon::plain_text(event.text, 1000));
     current.push_back(event);
   }
   shown_ = std::move(current);

@@ -7,7 +7,7 @@
 
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/verbs.hpp"
-#include "supervisor/daemon/status/timeline.hpp"
+#include "supervisor/daemon/output/status/timeline.hpp"
 
 namespace fluxpg::cli {
 

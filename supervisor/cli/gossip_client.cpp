@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "gossip/wire/codec.hpp"
-#include "supervisor/daemon/status/status_messages.hpp"
+#include "supervisor/daemon/output/status/status_messages.hpp"
 
 namespace fluxpg::cli {
 

@@ -12,7 +12,7 @@
 #include "base/expected.hpp"
 #include "base/random.hpp"
 #include "gossip/net/peer.hpp"
-#include "supervisor/daemon/status/status_protocol.hpp"
+#include "supervisor/daemon/output/status/status_protocol.hpp"
 
 namespace fluxpg::cli {
 

@@ -12,7 +12,8 @@
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/terminal.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
+#include "supervisor/daemon/os/plain_text.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::cli {
 
@@ -58,7 +59,7 @@ void print_log_line(const LogLine& line, const LogsRequest& request) {
           ? line.program + std::string(kProgramColumn - line.program.size(), ' ')
           : "";
   // Any client can put text into a log.
-  print(stdout, name + daemon::timeline::plain(text, kLongestPrintedLine) + "\n");
+  print(stdout, name + daemon::plain_text(text, kLongestPrintedLine) + "\n");
 }
 
 }  // namespace

@@ -10,7 +10,7 @@
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/terminal.hpp"
-#include "supervisor/daemon/status/round_trips.hpp"
+#include "supervisor/daemon/output/status/round_trips.hpp"
 
 namespace fluxpg::cli {
 

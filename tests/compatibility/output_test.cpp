@@ -1,16 +1,16 @@
 // Scripts and dashboards find every JSON field, event and metric that the last release printed.
 #include <map>
 #include <nlohmann/json.hpp>
+#include <regex>
 #include <set>
 #include <sstream>
 
-#include "supervisor/daemon/observe/journal.hpp"
-#include "supervisor/daemon/status/gauges.hpp"
-#include "supervisor/daemon/status/report/counters.hpp"
-#include "supervisor/daemon/status/timeline.hpp"
+#include "supervisor/daemon/output/events/journal.hpp"
+#include "supervisor/daemon/output/metrics/gauges.hpp"
+#include "supervisor/daemon/output/status/timeline.hpp"
 #include "tests/compatibility/samples.hpp"
 #include "tests/support/paths.hpp"
-#include "tests/unit/supervisor/daemon/status/snapshots.hpp"
+#include "tests/unit/supervisor/daemon/output/status/snapshots.hpp"
 
 namespace fluxpg::compatibility {
 namespace {
@@ -20,8 +20,15 @@ using Names = std::set<std::string>;
 
 constexpr const char* kLastRelease = "49ea0e7e";
 
+// The changelog names the second names of counters, which are gone.
+std::vector<Sample> without_second_names(std::vector<Sample> samples) {
+  const std::regex line(R"(.*("discovery\.|"gossip\.|fluxpg_(discovery|gossip)_total).*\n)");
+  for (Sample& sample : samples) sample.text = std::regex_replace(sample.text, line, "");
+  return samples;
+}
+
 std::map<std::string, std::uint64_t> counters_of_last_release() {
-  for (const Sample& sample : samples_of("json")) {
+  for (const Sample& sample : without_second_names(samples_of("json"))) {
     if (sample.commit == kLastRelease && sample.name == "status-running") return json::parse(sample.text).at("counters");
   }
   ADD_FAILURE() << "no status of " << kLastRelease;
@@ -69,7 +76,7 @@ TEST(Compatibility, JsonFieldsKeepNameAndType) {
       {"status", report::status_json(s)},          {"members", report::members_json(s)},
       {"matrix", report::matrix_json(s)},          {"decisions", report::decisions_json(s)},
       {"recover", report::recover_json(s, "why")}, {"explain", report::explain_json(report::signed_removal(), report::kVerifier)}};
-  for (const Sample& sample : samples_of("json")) {
+  for (const Sample& sample : without_second_names(samples_of("json"))) {
     json old = json::parse(sample.text);
     if (sample.name != "status-running") old.erase("counters");  // a golden file has counters that its test made up
     Names before, now;
@@ -102,7 +109,7 @@ TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
   for (const Readings& part : {postgres_readings({std::vector<std::string>(8, "0")}), pool_readings({}, {{"0", "0", "0", "0"}})})
     readings.insert(readings.end(), part.begin(), part.end());
   const Names now = metric_names(report::metrics(full_status(), readings));
-  for (const Sample& sample : samples_of("metrics")) {
+  for (const Sample& sample : without_second_names(samples_of("metrics"))) {
     const Names before = metric_names(sample.text);
     EXPECT_TRUE(before.contains("# TYPE fluxpg_health gauge")) << sample.path;
     for (const std::string& name : before) EXPECT_TRUE(now.contains(name)) << sample.path << " has " << name;
@@ -120,7 +127,7 @@ TEST(Compatibility, DaemonStillNamesEachCounterAndEvent) {
   const auto says = [&code](const std::string& text) { return code.find('"' + text + '"') != std::string::npos; };
   auto named = counters_of_last_release();
   std::erase_if(named, [&says](const auto& each) { return !says(each.first) && !says(each.first.substr(0, each.first.find('.')) + "."); });
-  EXPECT_EQ(report::with_earlier_names(named), counters_of_last_release());
+  EXPECT_EQ(named, counters_of_last_release());
   for (const Sample& sample : samples_of("events")) {
     const json printed = json::parse(sample.text);
     for (const json& event : printed.at("events")) {

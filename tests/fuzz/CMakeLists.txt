@@ -23,14 +23,14 @@ if(NOT FLUXPG_FUZZ)
   target_compile_options(fuzz_sources PRIVATE -O0)
   add_dependencies(tests-lint fuzz_sources)
 
-  fluxpg_test(bad_bytes_test quick LINK fluxpg_checks fluxpg_status_protocol SOURCES bad_bytes_test.cpp)
+  fluxpg_test(bad_bytes_test quick LINK fluxpg_runtime fluxpg_status_protocol SOURCES bad_bytes_test.cpp)
   return()
 endif()
 
 # Single files, because their libraries would bring the whole daemon along.
 set(daemon ${PROJECT_SOURCE_DIR}/supervisor/daemon)
 fluxpg_module(fuzzed_code ${daemon}/os/files.cpp ${daemon}/os/state_file.cpp
-  ${daemon}/status/leave_answers.cpp ${daemon}/status/status_answers.cpp ../unit/supervisor/core/record/samples.cpp ../unit/supervisor/daemon/status/snapshots.cpp)
+  ${daemon}/status/leave_answers.cpp ${daemon}/status/status_answers.cpp ../unit/supervisor/core/record/samples.cpp ../unit/supervisor/daemon/output/status/snapshots.cpp)
 target_link_libraries(fuzzed_code PUBLIC fluxpg_config fluxpg_discovery fluxpg_gossip_wire fluxpg_report fluxpg_router_core
   fluxpg_status_protocol PRIVATE nlohmann_json::nlohmann_json)
 

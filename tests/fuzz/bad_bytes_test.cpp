@@ -5,7 +5,7 @@
 #include "supervisor/daemon/config/config.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
-#include "supervisor/daemon/status/status_protocol.hpp"
+#include "supervisor/daemon/output/status/status_protocol.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::daemon {

@@ -1,9 +1,9 @@
 // Any request is refused, or gets an answer that fluxpgctl can read. A request that the reader key allows changes nothing.
 #include "base/check.hpp"
 #include "gossip/wire/codec.hpp"
-#include "supervisor/daemon/status/status_answers.hpp"
-#include "supervisor/daemon/status/status_messages.hpp"
-#include "tests/unit/supervisor/daemon/status/snapshots.hpp"
+#include "supervisor/daemon/output/status/status_answers.hpp"
+#include "supervisor/daemon/output/status/status_messages.hpp"
+#include "tests/unit/supervisor/daemon/output/status/snapshots.hpp"
 
 using namespace fluxpg;
 

@@ -5,11 +5,12 @@ DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "di
                   "discovery/agreement", "discovery/node_list", "discovery/node_lookup", "discovery/own_entry",
                   "discovery/specification"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
-AGENT = ["supervisor/core/" + name for name in ("interface", "report", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
-                                                "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
-                                                "postgres/maintenance", "postgres/upgrade", "agent")]
+AGENT = ["supervisor/core/" + name for name in (
+    "interface", "report", "observation", "view", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery", "etcd/member",
+    "postgres/health", "postgres/failover", "postgres/database", "postgres/repair", "postgres/maintenance", "postgres/upgrade",
+    "postgres/disk", "postgres/variables", "postgres/routing", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
-PURE = CORES + ["database/router/core", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
+PURE = CORES + ["database/router/core", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/output/report"] + DISCOVERY_PURE
 PURE_UNITS = ["cores", "formats", "texts"]  # of base/cmake/units.cmake
 
 # Module -> modules or headers that it may include, besides itself and base. Only tests include tests and
@@ -19,13 +20,20 @@ PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/report", "supervisor/core/observation"]
-# The folders of the daemon. Each may include those before it.
-DAEMON = ["supervisor/daemon/" + name for name in ("config/render", "status/report", "config", "os", "status", "etcd", "postgres", "proxy",
-                                                   "observe", "health")]
-DAEMON_BASE = [*FACTS, "supervisor/core/interface", "supervisor/core/postgres/health", "base/http", "gossip/net", "gossip/wire/limits.hpp",
-               "supervisor/daemon/status/status_protocol.hpp"]
+VIEWED = [*OBSERVED, "supervisor/core/view"]
+# The probes, the performers and the outputs stand on these, and know nothing of each other.
+DAEMON_BASE = [*FACTS, "supervisor/core/interface", "base/http", "gossip/net", "gossip/wire/limits.hpp",
+               *("supervisor/daemon/" + name for name in ("config/render", "config", "os"))]
+CLIENTS = [*DAEMON_BASE, "supervisor/daemon/clients"]
+# What a probe needs to know when to measure.
+MEASURES = ["supervisor/core/view", "supervisor/core/postgres/disk/room.hpp", "supervisor/core/postgres/health/ports.hpp",
+            "supervisor/core/postgres/health/traffic_meter.hpp"]
 ARROWS = {
-    **{name: [*DAEMON_BASE, *DAEMON[:i]] for i, name in enumerate(DAEMON)},
+    "supervisor/daemon/os": DAEMON_BASE,
+    "supervisor/daemon/clients": DAEMON_BASE,
+    "supervisor/daemon/probes": [*CLIENTS, *MEASURES],
+    "supervisor/daemon/performers": CLIENTS,
+    "supervisor/daemon/output": [*CLIENTS, "supervisor/core/view", "supervisor/daemon/output/report"],
     "base": [],
     "base/http": [],
     "gossip/verdict": [],
@@ -40,6 +48,7 @@ ARROWS = {
     "supervisor/core/interface": FACTS,
     "supervisor/core/report": [*FACTS, "supervisor/core/interface"],
     "supervisor/core/observation": OBSERVED,
+    "supervisor/core/view": OBSERVED,
     "supervisor/core/etcd/ballot": OBSERVED,
     "supervisor/core/etcd/membership": [*OBSERVED, "supervisor/core/etcd/ballot"],
     "supervisor/core/etcd/bootstrap": OBSERVED,
@@ -47,21 +56,25 @@ ARROWS = {
     "supervisor/core/etcd/member": [*OBSERVED, "supervisor/core/etcd/bootstrap", "supervisor/core/etcd/recovery"],
     "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/postgres/failover"],
     "supervisor/core/postgres/failover": OBSERVED,
-    "supervisor/core/postgres/health": OBSERVED,
-    "supervisor/core/postgres/repair": [*OBSERVED, "supervisor/core/postgres/health"],
-    "supervisor/core/postgres/maintenance": [*OBSERVED, "supervisor/core/postgres/health", "supervisor/core/postgres/repair"],
-    "supervisor/core/postgres/upgrade": [*OBSERVED, "supervisor/core/postgres/maintenance"],
+    "supervisor/core/postgres/health": VIEWED,
+    "supervisor/core/postgres/repair": [*VIEWED, "supervisor/core/postgres/health"],
+    "supervisor/core/postgres/maintenance": [*VIEWED, "supervisor/core/postgres/health", "supervisor/core/postgres/repair"],
+    "supervisor/core/postgres/upgrade": [*VIEWED, "supervisor/core/postgres/maintenance"],
+    "supervisor/core/postgres/disk": [*VIEWED, "supervisor/core/postgres/repair"],
+    "supervisor/core/postgres/variables": [*VIEWED, "supervisor/core/postgres/maintenance"],
+    "supervisor/core/postgres/routing": VIEWED,
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/config/render": ["supervisor/core/record"],
-    "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],
+    "supervisor/daemon/output/report": [*FACTS, "supervisor/core/interface"],
     "supervisor/daemon/config": [*FACTS, "supervisor/core/interface", "supervisor/daemon/os/files.hpp", "base/http/url.hpp"],
-    "supervisor/daemon/runtime": [*DAEMON_BASE, *AGENT, *DAEMON, "gossip/wire", "discovery", "etcdctl-adapter"],
-    "supervisor/cli": [*(f"supervisor/daemon/status/{name}.hpp"
+    "supervisor/daemon/runtime": [*CLIENTS, *AGENT, "gossip/wire", "discovery", "etcdctl-adapter",
+                                  *("supervisor/daemon/" + name for name in ("probes", "performers", "output", "output/report"))],
+    "supervisor/cli": [*(f"supervisor/daemon/output/status/{name}.hpp"
                          for name in ("status_protocol", "status_messages", "event", "timeline", "round_trips")),
                        *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config",
-                       "supervisor/daemon/status/report/text.hpp",
-                       *(f"supervisor/daemon/os/{name}.hpp" for name in ("files", "json", "log_tail"))],
-    "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
+                       "supervisor/daemon/output/report/text.hpp",
+                       *(f"supervisor/daemon/os/{name}.hpp" for name in ("files", "json", "log_tail", "plain_text"))],
+    "simulation": [*FACTS, *AGENT, "supervisor/daemon/output/report"],
     "simulation/flux-api": ["base/http"],
     "simulation/harness/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/harness/containers"],
@@ -69,25 +82,25 @@ ARROWS = {
 
 NAMESPACES = {"etcdctl-adapter": "etcd"}  # of the folders whose name would make a poor one
 # nlohmann/json looks for the conversion of a type in the namespace of that type.
-FOREIGN_NAMESPACES = {"supervisor/daemon/postgres/upgrade/formats.cpp": {"gossip"}}
+FOREIGN_NAMESPACES = {"supervisor/daemon/os/volume/upgrade_files.cpp": {"gossip"}}
 
 PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "database", "docker"]
 
 # The files that search the sentences of other programs, and whose these are.
 TOOLS = "database/tools/fluxpg/"
 READERS = {
-    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/health/data_directory.cpp",
-                     "supervisor/daemon/observe/logs/formats.cpp", "supervisor/daemon/observe/logs/wording.cpp",
+    **dict.fromkeys(["supervisor/daemon/probes/diagnosis/symptom.cpp", "supervisor/daemon/probes/diagnosis/data_directory.cpp",
+                     "supervisor/daemon/clients/log_formats.cpp", "supervisor/daemon/output/logs/wording.cpp",
                      "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server")),
                      *(TOOLS + name + ".py" for name in ("backup/restore_test", "backup/records", "backup/recovery", "importing/errors",
                                                          "importing/following", "importing/node", "importing/schema", "upgrade/programs",
                                                          "upgrade/rehearsal", "common/refusals", "common/wal_files", "copy_end"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
-    **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
-    "supervisor/daemon/observe/logs/assembler.cpp": "Python",
-    "supervisor/daemon/observe/webhook.cpp": "curl",
-    "supervisor/daemon/postgres/patroni_client.cpp": "Patroni",
+    **dict.fromkeys(["supervisor/daemon/probes/diagnosis/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
+    "supervisor/daemon/output/logs/assembler.cpp": "Python",
+    "supervisor/daemon/output/alerts/webhook.cpp": "curl",
+    "supervisor/daemon/clients/patroni_client.cpp": "Patroni",
     "database/patroni/fluxpg_patroni/clone.py": "Patroni",
 }
 

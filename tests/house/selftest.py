@@ -113,7 +113,7 @@ class Checks(unittest.TestCase):
         for words in ("auto t = std::chrono::steady_clock::now();", "std::random_device d;", "int r = rand();", "auto t = time(nullptr);",
                       "std::this_thread::sleep_for(x);", "std::unordered_map<int, int> m;", "#include <iostream>", "#include <fstream>",
                       "#include <thread>", 'spdlog::info("x");'):
-            for module in ("gossip/core", "gossip/verdict", "supervisor/core/agent", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"):
+            for module in ("gossip/core", "gossip/verdict", "supervisor/core/agent", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/output/report"):
                 self.refused("purity", {f"{module}/a.cpp": words + "\n"}, "a pure module may not say")
                 (self.root / module / "a.cpp").unlink()
             self.refused("purity", {"discovery/parse.cpp": words + "\n"}, "discovery/parse.cpp:1")

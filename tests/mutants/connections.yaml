@@ -52,14 +52,14 @@
   what: asks the pool to end the connections of etcd and Patroni
   test: health_test DeadConnections.OfOtherProgramsAreLeftToThem
   changes:
-    - file: supervisor/daemon/proxy/dead_connections.cpp
-      text: '!owners.contains(each.owner)'
+    - file: supervisor/core/postgres/routing/dead_connections.cpp
+      text: each.owner == TcpConnection::Owner::kOther
       becomes: false
 
 - name: waits-for-silent-node
   what: keeps the stalled connection of a node that has vanished
   test: health_test DeadConnections.NodeMustTalkOnSomeConnection
   changes:
-    - file: supervisor/daemon/proxy/dead_connections.cpp
+    - file: supervisor/core/postgres/routing/dead_connections.cpp
       text: silent_nodes.contains(each.peer.address)
       becomes: false

@@ -86,8 +86,8 @@
   test: supervisor_test DatabaseSetupTest.SlowEtcdRepeatsNoStep
   changes:
     - file: supervisor/core/postgres/database/database_setup.cpp
-      text: std::exchange(asking_, true)
-      becomes: std::exchange(asking_, true) && false
+      text: if (`asking_`) return; asking_ = true;
+      becomes: false
 
 - name: setup-forgets-failed-file
   what: runs a failed setup file again after another step has failed, too
@@ -196,14 +196,6 @@
     - file: supervisor/core/postgres/failover/failover_keys.cpp
       text: record::with_absent(cluster_.sync, absent)
       becomes: cluster_.sync
-
-- name: trusts-older-patroni
-  what: relies on election rules that a node of an older release lacks
-  test: supervisor_test FiveNodes.OlderReleaseLeavesItToPatroni
-  changes:
-    - file: supervisor/core/postgres/failover/failover_keys.cpp
-      text: older_patroni_at_.has_value()
-      becomes: false
 
 - name: goes-round-in-circles
   what: replaces one sick primary after the other, although that does not help

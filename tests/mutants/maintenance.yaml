@@ -19,8 +19,8 @@
   test: supervisor_test PlannedWork.WaitsForTheTurn
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: '!has_lock_ || !lock_.is_for(job.work)'
-      becomes: has_lock_ && !lock_.is_for(job.work)
+      text: return `has_lock_for(work)` ?
+      becomes: '!has_lock(phase_) || has_lock_for(work)'
 
 - name: works-on-old-keys
   what: takes a node down although the leader, /sync or a pause has changed since it looked
@@ -37,7 +37,7 @@
   test: supervisor_test PlannedWork.SleepStopsTheMove
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: now.boot - round_began_ > kRoundIsFresh
+      text: now.boot - round_.began > kRoundIsFresh
       becomes: false
 
 - name: awaits-no-return
@@ -53,7 +53,7 @@
   test: supervisor_test PlannedWork.TurnOutlastsTheDaemon
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: lock_.down()
+      text: round_.lock.down()
       becomes: '""'
 
 - name: works-in-a-pause
@@ -67,19 +67,11 @@
       text: observed.view.paused()
       becomes: false
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: if (obstacle.empty() && `patroni_.paused`)
+      text: if (!obstacle && `round_.patroni.paused`)
       becomes: false
     - file: supervisor/core/postgres/maintenance/maintenance_lock.cpp
       text: txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
       becomes: ''
-
-- name: ignores-older-work
-  what: takes a node down beside a node that does planned work without the turn
-  test: supervisor_test PlannedWork.WaitsForUpdateOfTooOldNode
-  changes:
-    - file: supervisor/core/postgres/maintenance/maintenance.cpp
-      text: '!old.empty()'
-      becomes: false
 
 - name: stops-the-last-standby
   what: takes down a standby that commits need
@@ -104,12 +96,12 @@
       text: is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room)
       becomes: false
 
-- name: flees-without-rest
+- name: switches-without-rest
   what: repeats a switchover that keeps failing, and ends the clients' transactions each time
   test: supervisor_test PlannedWork.FailedFlightGetsASecondAttemptSoon
   changes:
     - file: supervisor/core/postgres/maintenance/maintenance.cpp
-      text: now.boot >= rests_until_[work] + kFlightRests
+      text: now.boot >= rests_until_[work] + kForcedSwitchoverRests
       becomes: true
 
 - name: spreads-a-bad-setting
@@ -174,8 +166,8 @@
   what: moves the primary because of traffic that is no longer reported
   test: supervisor_test PrimarysPlace.OldCountsMoveNothing
   changes:
-    - file: supervisor/core/postgres/maintenance/placement.cpp
-      text: now.boot - each.second.at > kPlacementReportLasts
+    - file: supervisor/core/view/cluster_view.cpp
+      text: now_ - heard_at(author->second, said) > fresh_for
       becomes: false
 
 - name: believes-a-spike
@@ -201,12 +193,12 @@
       text: is_fit(observed, patroni, name)
       becomes: true
 
-- name: moves-beside-older-node
-  what: moves the primary beside a node of a release that knows no moves
-  test: supervisor_test PrimarysPlace.WaitsForUpdateOfOlderNode
+- name: moves-beside-silent-node
+  what: moves the primary beside a node that does not tell its round trips
+  test: supervisor_test PrimarysPlace.WaitsForTheRoundTripsOfEachNode
   changes:
     - file: supervisor/core/postgres/maintenance/placement.cpp
-      text: disagreement_ = "the update of " + name + ", which reports no round trips";
+      text: disagreement_ = WorkWait{Awaited::kRoundTrips, name};
       becomes: ''
 
 - name: moves-without-agreement
@@ -230,9 +222,7 @@
   test: supervisor_test PrimarysPlace.WaitsForEveryNode
   changes:
     - file: supervisor/core/postgres/maintenance/moves.cpp
-      text: >-
-        if (`!missing.empty()`) return {MoveKind::kWait, std::move(missing)}; } return
-        hand_over(job, s);
+      text: if (`flaw`) return *flaw; return hand_over(job, s);
       becomes: false
 
 - name: moves-despite-sessions
@@ -320,3 +310,19 @@
     - file: supervisor/core/postgres/maintenance/maintenance.cpp
       text: const bool for_module = lacks_module && !`restarted_for_module_`;
       becomes: false
+
+- name: applies-lone-password
+  what: applies a password that only this node has
+  test: supervisor_test PasswordChange.WaitsForAllNodes
+  changes:
+    - file: supervisor/core/postgres/variables/passwords.cpp
+      text: if (`!agreed`)
+      becomes: false
+
+- name: sets-password-without-key
+  what: changes a password before this node holds Patroni's leader key
+  test: supervisor_test PasswordChange.WaitsForTheLeaderKey
+  changes:
+    - file: supervisor/core/postgres/variables/passwords.cpp
+      text: situation.holds_leader_key
+      becomes: true

@@ -49,17 +49,6 @@
       text: if (`!stays`)
       becomes: false
 
-- name: steps-down-beside-old-release
-  what: moves seats although a node does not know how
-  test: supervisor_test Seats.NothingMovesBesideAnOlderRelease
-  changes:
-    - file: supervisor/core/etcd/membership/seats.cpp
-      text: if (`input.has_older_release`)
-      becomes: false
-    - file: supervisor/core/etcd/membership/seats.cpp
-      text: '!input.has_older_release'
-      becomes: true
-
 - name: primary-steps-down
   what: gives up its vote while it is the primary
   test: supervisor_test Seats.PrimaryHandsOverFirst

@@ -195,17 +195,9 @@
       text: timeline <= node.predecessor->timeline
       becomes: true
 
-- name: rations-older-reader
-  what: repeats bulletins rarely to a node that takes that for silence
-  test: health_test ManyBulletins.OlderNodeGetsTheFullRate
-  changes:
-    - file: supervisor/core/interface/bulletin_pace.cpp
-      text: '!facts.reader_waits'
-      becomes: false
-
 - name: tells-news-once
   what: repeats lost news only in the reader's turn
-  test: health_test ManyBulletins.LostNewsIsRepeatedSoon
+  test: supervisor_test ManyReports.LostNewsIsRepeatedSoon
   changes:
     - file: supervisor/core/interface/bulletin_pace.cpp
       text: std::clamp(facts.calm_for, kBulletinRepeat, round)
@@ -213,8 +205,24 @@
 
 - name: trusts-dead-author
   what: keeps the bulletins of a dead or unreachable node fresh
-  test: health_test ManyBulletins.GraceEndsWithTheAuthorOrItsLink
+  test: supervisor_test ManyReports.GraceEndsWithTheAuthorOrItsLink
   changes:
-    - file: supervisor/daemon/os/bulletin_board.cpp
-      text: reaches(author)
+    - file: supervisor/core/view/cluster_view.cpp
+      text: return `author.is_reached` ?
       becomes: true
+
+- name: hears-other-cluster
+  what: takes the reports of another cluster that has the same secret
+  test: health_test ThreeNodes.NodeOfAnotherClusterHasNoSay
+  changes:
+    - file: supervisor/core/view/cluster_view.cpp
+      text: '!is_ours(author->second.cluster)'
+      becomes: false
+
+- name: copy-speaks-for-node
+  what: takes a copied volume's report for this node's own
+  test: supervisor_test Agent.CopyOfThisNodeCannotSpeakForIt
+  changes:
+    - file: supervisor/core/agent/inputs.cpp
+      text: input.node == view_.self()
+      becomes: false

@@ -40,7 +40,7 @@
       text: if (`seen_.database_works`)
       becomes: false
     - file: supervisor/core/postgres/repair/repair.cpp
-      text: 'return `observed.view.own_answers(now)` ? "" : seen_.membership.damage;'
+      text: etcd_is_damaged = !`observed.view.own_answers(now)`
       becomes: false
 
 - name: repairs-another-database
@@ -95,14 +95,14 @@
   what: takes a lack of space, memory or permissions for damage
   test: health_test Symptom.TroubleOfTheMachineIsNoDamage
   changes:
-    - file: supervisor/daemon/health/symptom.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom.cpp
       text: >-
         mentions(text, {"o space left on device", "isk quota exceeded", "ead-only file system", ":
         Permission denied", ": permission denied", "peration not permitted", "oo many open files",
         "out of memory", "annot allocate memory", "ddress already in use", "esource temporarily
         unavailable", "failed to create new OS thread", "file already locked"})
       becomes: false
-    - file: supervisor/daemon/health/symptom.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom.cpp
       text: state.starts_with("53")
       becomes: false
 
@@ -110,7 +110,7 @@
   what: takes a wrong setting for damage
   test: health_test Symptom.WrongSettingIsNoDamage
   changes:
-    - file: supervisor/daemon/health/symptom.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom.cpp
       text: >-
         return `Cause::kSetting`; if (blames_host(message) || state.starts_with("53")) return
         Cause::kHost;
@@ -120,7 +120,7 @@
   what: takes data of another version for damage
   test: health_test Symptom.OtherVersionIsNoDamage
   changes:
-    - file: supervisor/daemon/health/symptom.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom.cpp
       text: mentions(text, {"downgrade", " version"})
       becomes: false
 
@@ -128,7 +128,7 @@
   what: takes a database of another major version for damaged
   test: health_test DataDirectoryTest.OtherVersionIsNoDamage
   changes:
-    - file: supervisor/daemon/health/data_directory.cpp
+    - file: supervisor/daemon/probes/diagnosis/data_directory.cpp
       text: Symptom{`Cause::kFormat`, "PG_VERSION says "
       becomes: Cause::kDamage
 
@@ -136,7 +136,7 @@
   what: takes the control file for damaged if pg_controldata fails for any reason
   test: health_test DataDirectoryTest.FailureOfTheProgramIsNoDamage
   changes:
-    - file: supervisor/daemon/health/data_directory.cpp
+    - file: supervisor/daemon/probes/diagnosis/data_directory.cpp
       text: is_damaged_ = `is_short` ||
       becomes: '!done'
 
@@ -174,17 +174,17 @@
 
 - name: long-recovery-is-damage
   what: takes data for damaged while a recovery or a rewind runs
-  test: health_test Evidence.RunningRecoveryIsNoDamage
+  test: health_test SymptomHistory.RunningRecoveryIsNoDamage
   changes:
-    - file: supervisor/daemon/health/evidence.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom_history.cpp
       text: 'for (auto& [text, error] : errors_) error.overtaken = `true`;'
       becomes: false
 
 - name: one-error-is-damage
   what: takes a single failed start for damage
-  test: health_test Evidence.DamageMustReturnAndLast
+  test: health_test SymptomHistory.DamageMustReturnAndLast
   changes:
-    - file: supervisor/daemon/health/evidence.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom_history.cpp
       text: const bool unusable = error.cause == Cause::kDamage && !error.overtaken && `lasts`;
       becomes: true
 
@@ -275,8 +275,8 @@
   what: refuses writes for a full standby that can still receive
   test: supervisor_test Budget.FullStandbyStopsWritesOnlyWithoutMargin
   changes:
-    - file: supervisor/core/postgres/health/cluster_view.cpp
-      text: entry.second.report.has_margin
+    - file: supervisor/core/view/cluster_view.cpp
+      text: "!`each.second->has_margin`"
       becomes: false
 
 - name: unknown-device-hangs
@@ -349,7 +349,7 @@
   what: takes the message of a process that may run a client's code for evidence
   test: health_test Symptom.OnlyTheServersOwnProcessesAreHeard
   changes:
-    - file: supervisor/daemon/health/symptom.cpp
+    - file: supervisor/daemon/probes/diagnosis/symptom.cpp
       text: 'return `is_witness` ? cause : std::nullopt;'
       becomes: true
 
@@ -357,7 +357,7 @@
   what: takes a copy for sound although its node has not read its pages
   changes:
     - file: supervisor/core/postgres/repair/sound_copy.cpp
-      text: '!report->reads_on_request'
+      text: contains(report->verified_for, id_)
       becomes: true
 
 - name: sets-aside-unproved
@@ -392,8 +392,32 @@
 
 - name: delays-end-of-wal
   what: tells late where the WAL of a standby ends
-  test: health_test ThreeNodes.PositionIsNewsOnlyWithoutAStream
+  test: supervisor_test ManyReports.PositionIsNewsOnlyWithoutAStream
   changes:
-    - file: supervisor/core/postgres/health/cluster_view.cpp
+    - file: supervisor/core/view/own_report.cpp
       text: if (`wal_grows`)
       becomes: true
+
+- name: clones-for-an-index
+  what: asks for a new copy before the primary could rebuild the index
+  test: supervisor_test Mending.IndexIsRebuiltBeforeACopyIsAskedFor
+  changes:
+    - file: supervisor/core/postgres/health/page_mending.cpp
+      text: return `!mending.is_in_vain`;
+      becomes: false
+
+- name: waits-for-mending-for-ever
+  what: never asks for a new copy if mending does not help
+  test: supervisor_test Mending.MapThatStaysDamagedNeedsACopy
+  changes:
+    - file: supervisor/core/postgres/health/page_mending.cpp
+      text: mending.is_in_vain = true;
+      becomes: ''
+
+- name: rebuilds-from-damaged-table
+  what: rebuilds an index from a table with damaged pages
+  test: supervisor_test Mending.DamagedPrimaryRebuildsNothing
+  changes:
+    - file: supervisor/core/postgres/health/page_mending.cpp
+      text: if (`own->damage_id != 0`) return;
+      becomes: false

@@ -62,7 +62,7 @@ listen logins
   bind {run}/.s.PGSQL.2
   server primary {sockets}/.s.PGSQL.{port}
 """
-# What matters to the module of the settings in supervisor/daemon/proxy/pool_rules.cpp.
+# What matters to the module of the settings in supervisor/daemon/performers/proxy/pool_files.cpp.
 PGBOUNCER = """
 [databases]
 fluxpg_logins = host={way} port=2 dbname=postgres user=fluxpg_pool min_pool_size=1

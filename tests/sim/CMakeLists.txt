@@ -2,7 +2,7 @@ fluxpg_test(sim_test core SIMULATES TIMEOUT 600 LINK fluxpg_faults SOURCES found
   commit_check_test.cpp fault_test.cpp first_database_test.cpp moved_volumes_test.cpp policy_test.cpp survival_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
 fluxpg_test(upgrade_test core SIMULATES TIMEOUT 600 LINK fluxpg_faults SOURCES upgrade_test.cpp)
 fluxpg_test(setup_test core SIMULATES TIMEOUT 600 LINK fluxpg_faults SOURCES setup_test.cpp)
-fluxpg_test(dumps_test core SIMULATES TIMEOUT 600 LINK fluxpg_health SOURCES dumps_test.cpp)
+fluxpg_test(dumps_test core SIMULATES TIMEOUT 600 LINK fluxpg_disk SOURCES dumps_test.cpp)
 fluxpg_test(life_test core SIMULATES TIMEOUT 900 LINK fluxpg_life SOURCES life_test.cpp)
 add_test(NAME Sim.LivesNeedNoPerson COMMAND fluxpg-sim lives --seeds 1-6)
 add_test(NAME Sim.LivesOutlastLyingBackends COMMAND fluxpg-sim lives --lies --seeds 7-10)

@@ -23,7 +23,9 @@ faults = [name for name, count in result["faults"].items() if count == 0 and nam
 assert done.returncode == 0 and result["seeds_with_violations"] == 0, [run for run in result["runs"] if run["violations"]]
 assert len(result["faults"]) >= 40 and not faults, f"never injected: {faults}"
 assert result["never_reached"] == [], f"never reached: {result['never_reached']}"
-for event in ("an upgrade was decided", "a way back was given up"):
+for event in ("an upgrade was decided", "a way back was given up", "a dump expired", "a dump made room", "WAL was discarded",
+              "a map was cleared", "an index was rebuilt", "a password was changed", "the roles of replication were mended",
+              "a step to a new secret", "new transactions were held", "idle readers of a late standby were ended"):
     assert result["counts"].get(f"happened: {event}", 0) >= 5, result["counts"]
 
 few = ["run", "--seeds", "1-6", "--json"]

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.hpp"
-#include "supervisor/core/postgres/health/dump_keeper.hpp"
+#include "supervisor/core/postgres/disk/dump_keeper.hpp"
 
 namespace fluxpg::supervisor::health {
 
@@ -38,7 +38,7 @@ struct Content {
 struct Node {
   NodeId id;
   DumpKeeper keeper;
-  DumpShelf shelf = {};
+  DumpFiles files = {};
   std::set<DumpTime> rotten = {};  // files that are damaged, whether or not the node knows it
   DumpPlan plan = {};
   std::optional<DumpTime> task = {};
@@ -84,13 +84,13 @@ class DumpsRun {
     Dumps all;
     Dumps good;
     for (const Node& node : nodes_) {
-      all.insert(node.shelf.whole.begin(), node.shelf.whole.end());
-      for (const auto& [time, size] : node.shelf.whole) {
+      all.insert(node.files.whole.begin(), node.files.whole.end());
+      for (const auto& [time, size] : node.files.whole) {
         if (has_good_copy(node, time)) good[time] = size;
       }
     }
     // Nobody copies a dump that is dated ahead, or one for which there is no room.
-    if (has_wrong_clocks_ || DumpShelf{all}.bytes() > nodes_.front().plan.room) return;
+    if (has_wrong_clocks_ || DumpFiles{all}.bytes() > nodes_.front().plan.room) return;
     for (const auto& [time, size] : worth_keeping(good, dump_time(clocks(nodes_.front()).wall)))
       EXPECT_GE(good_copies(time), std::min(std::ssize(nodes_), kPromisedCopies));
   }
@@ -114,7 +114,7 @@ class DumpsRun {
     const std::size_t made = contents_.size();
     run_for(days(8));
     EXPECT_EQ(contents_.size(), made);
-    for (const Node& node : nodes_) EXPECT_TRUE(node.shelf.whole.empty() || has_wrong_clocks_);
+    for (const Node& node : nodes_) EXPECT_TRUE(node.files.whole.empty() || has_wrong_clocks_);
   }
 
   std::uint64_t deletions() const { return deletions_; }
@@ -138,7 +138,7 @@ class DumpsRun {
     return now;
   }
   Space space_of(const Node& node) const {
-    const std::uint64_t used = (ails(node, Ailment::kDiskFills) ? node.data_when_filled : kUsualData) + node.shelf.bytes();
+    const std::uint64_t used = (ails(node, Ailment::kDiskFills) ? node.data_when_filled : kUsualData) + node.files.bytes();
     return {kVolume, kVolume - std::min(kVolume, used), 0};
   }
   Server server_of(const Node& node) const {
@@ -147,7 +147,7 @@ class DumpsRun {
     return hears(node, nodes_[primary_]) && !ails(nodes_[primary_], Ailment::kServerDown) ? Server::kStandby : Server::kLoneStandby;
   }
   bool has_good_copy(const Node& node, DumpTime time) const {
-    return node.shelf.whole.contains(time) && !node.rotten.contains(time) && contents_.at(time).flaw.empty();
+    return node.files.whole.contains(time) && !node.rotten.contains(time) && contents_.at(time).flaw.empty();
   }
 
   std::ptrdiff_t good_copies(DumpTime time) const {
@@ -167,7 +167,7 @@ class DumpsRun {
         primary_ = random_.below(nodes_.size());
         break;
       case 3:
-        for (const auto& [time, size] : node.shelf.whole) {
+        for (const auto& [time, size] : node.files.whole) {
           if (random_.below(3) == 0) node.rotten.insert(time);
         }
         break;
@@ -202,9 +202,9 @@ class DumpsRun {
   void step(Node& node) {
     const Now now = clocks(node);
     if (node.task && now_ >= node.task_ends) node.keeper.ended(now, end_task(node, *std::exchange(node.task, std::nullopt)));
-    remove(node, dumps_in_the_way(node.shelf, space_of(node), dump_time(now.wall)));
+    remove(node, dumps_in_the_way(node.files, space_of(node), dump_time(now.wall)));
 
-    DumpFacts facts{.server = server_of(node), .backups = backups_, .space = space_of(node), .shelf = node.shelf, .others = {}};
+    DumpFacts facts{.server = server_of(node), .backups = backups_, .space = space_of(node), .files = node.files, .others = {}};
     node.told_of = 0;
     for (const Node& other : nodes_) {
       if (!hears(node, other)) continue;
@@ -229,8 +229,8 @@ class DumpsRun {
     if (ails(node, Ailment::kTasksFail)) return "the disk reports an error";
     if (!node.verifies && !node.plan.is_on) return "the dump was deleted meanwhile";
     if (node.verifies) {
-      if (!node.shelf.whole.contains(task)) return "the dump was deleted meanwhile";
-      node.shelf.notes[task] = {time, node.rotten.contains(task), contents_.at(task).flaw};
+      if (!node.files.whole.contains(task)) return "the dump was deleted meanwhile";
+      node.files.notes[task] = {time, node.rotten.contains(task), contents_.at(task).flaw};
       return node.rotten.contains(task) ? "the dump is damaged" : "";
     }
     if (task != kUnfinishedDump) {
@@ -249,18 +249,18 @@ class DumpsRun {
     return error.empty() ? contents_.at(name).flaw : error;
   }
 
-  // As shelf.py does: nothing goes unless the new dump then fits, and no better one, and for a copy no newer one.
+  // As files.py does: nothing goes unless the new dump then fits, and no better one, and for a copy no newer one.
   std::string store(Node& node, DumpTime time, bool is_copy) {
     const Content& content = contents_.at(time);
-    DumpShelf after = node.shelf;
+    DumpFiles after = node.files;
     after.whole[time] = content.size;
     std::vector<DumpTime> candidates;
-    for (const auto& [other, size] : node.shelf.of_grade(DumpGrade::kDamaged)) candidates.push_back(other);
+    for (const auto& [other, size] : node.files.of_grade(DumpGrade::kDamaged)) candidates.push_back(other);
     candidates.insert(candidates.end(), node.plan.expendable.begin(), node.plan.expendable.end());
     const auto make_way = [&](const std::vector<DumpTime>& others, std::uint64_t limit) {
       std::vector<DumpTime> gone;
       for (const DumpTime other : others) {
-        const bool is_better = !content.flaw.empty() && node.shelf.grade(other) > DumpGrade::kFlawed;
+        const bool is_better = !content.flaw.empty() && node.files.grade(other) > DumpGrade::kFlawed;
         if (after.bytes() <= limit || other == time || is_better || (is_copy && other > time)) continue;
         if (after.whole.erase(other) != 0) gone.push_back(other);
       }
@@ -272,8 +272,8 @@ class DumpsRun {
     // These go before the new dump is written, which can still fail.
     for (const DumpTime last : replaced) give_up_last(node, last);
     if (!replaced.empty() && random_.below(4) == 0) return "the node has lost its connection";
-    node.shelf.whole[time] = content.size;
-    node.shelf.notes[time] = {dump_time(clocks(node).wall), false, content.flaw};
+    node.files.whole[time] = content.size;
+    node.files.notes[time] = {dump_time(clocks(node).wall), false, content.flaw};
     node.rotten.erase(time);
     remove(node, going);
     return "";
@@ -282,16 +282,16 @@ class DumpsRun {
   // The invariant: another node has told of a dump that is as good. It may have lost that since.
   void give_up_last(Node& node, DumpTime last) {
     EXPECT_GE(node.told_of, last) << "a node has deleted the only copy of the last dump";
-    node.shelf.whole.erase(last);
-    node.shelf.notes.erase(last);
+    node.files.whole.erase(last);
+    node.files.notes.erase(last);
     node.rotten.erase(last);
   }
 
   void remove(Node& node, const std::vector<DumpTime>& times) {
     for (const DumpTime time : times) {
-      const bool was_good = node.shelf.grade(time) == DumpGrade::kGood;
-      deletions_ += node.shelf.whole.erase(time);
-      node.shelf.notes.erase(time);
+      const bool was_good = node.files.grade(time) == DumpGrade::kGood;
+      deletions_ += node.files.whole.erase(time);
+      node.files.notes.erase(time);
       node.rotten.erase(time);
       if (was_good) check_deletion(node, time);
     }
@@ -301,7 +301,7 @@ class DumpsRun {
   // is what the last verification has found, because no node can know of later damage.
   void check_deletion(const Node& node, DumpTime gone) const {
     const auto has_successor = [&](const Node& holder) {
-      return std::ranges::any_of(holder.shelf.of_grade(DumpGrade::kGood), [&](const auto& dump) {
+      return std::ranges::any_of(holder.files.of_grade(DumpGrade::kGood), [&](const auto& dump) {
         return has_wrong_clocks_ || contents_.at(dump.first).taken >= contents_.at(gone).taken;
       });
     };

@@ -10,6 +10,7 @@ from waiting import wait_until
 
 FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, %s) n"
 CHECKSUM = "SELECT md5(string_agg(text, '' ORDER BY n)) FROM filled"
+REMOVED = r"(discovery|gossip)\.|fluxpg_(discovery|gossip)_total"  # as the changelog says
 
 
 def fill(primary, rows=50000):
@@ -26,7 +27,8 @@ def published_names(node):
     """The JSON fields, counters and metrics of a running daemon, without those that appear only after an event."""
     status = node.status()
     counters = [key for key in status["counters"] if not re.match(r"(verdict|evictions|gossip_malformed|discovery.bad\w*)\.", key)]
-    return {*status, *counters, *re.findall(r"^# TYPE (.*)", node.ctl("metrics").stdout, re.M)} - {"warnings"}
+    names = {*status, *counters, *re.findall(r"^# TYPE (.*)", node.ctl("metrics").stdout, re.M)} - {"warnings"}
+    return {name for name in names if not re.match(REMOVED, name)}
 
 
 def wait_for_names(node, names):

@@ -153,7 +153,8 @@ void Lease::take_answer(const Now& now, Reader answer) {
   const std::uint64_t position = answer.number(8);
   const WallPoint answered = PrimaryClock::time_of_day(answer.number(8));
   const std::uint64_t reload = answer.number(8);
-  if (std::exchange(last_reload_, reload) != reload)
+  const auto before = std::exchange(last_reload_, reload);
+  if (before != reload)
     ++reloads_;
   held_.defaults = answer.number(8);
   has_reloaded_ = held_.defaults == 0;

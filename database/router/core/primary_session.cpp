@@ -41,7 +41,8 @@ void PrimarySession::catch_up(CatchUpCause cause) {
   awaited_ = lease_.shown_here();
   reloads_when_sent_ = lease_.reloads();
   unnamed_ = state_.unnamed.empty() ? Unnamed::kOfClient : Unnamed::kMissing;
-  if (std::exchange(has_missed_discard_, false)) {
+  const bool has_missed_discard = std::exchange(has_missed_discard_, false);
+  if (has_missed_discard) {
     constexpr std::uint64_t kNoRecord = 0;
     Writer discard = begin_handover(link.out, HANDOVER_CATCH_UP);
     discard.number(0, 8).letter(CATCH_UP_FOR_DISCARD).number(kNoRecord, 4);
@@ -176,7 +177,8 @@ Bytes PrimarySession::why_not_now() const {
 void PrimarySession::note_ready(char status) {
   --owed_;
   status_ = status;
-  if (std::exchange(has_failed_, false) && may_skip_change_)
+  const bool has_failed = std::exchange(has_failed_, false);
+  if (has_failed && may_skip_change_)
     unnamed_ = Unnamed::kUnknown;
 }
 

@@ -24,7 +24,8 @@ class TripCounter {
   }
 
   void count_handover(TimePoint now, Bytes why, const Message& handover) {
-    if (!std::exchange(has_had_client_, true))
+    const bool had_client = std::exchange(has_had_client_, true);
+    if (!had_client)
       count(now, reason::kNewSession, "(new session)", kTripsOfNewSession);
     if (PoolHandover(handover).kind != HANDOVER_LOGIN)
       return;

@@ -68,7 +68,7 @@ RESTORED_SETTINGS = "restored-settings.json"
 PRIMARY_MOVES = "primary-moves"  # made with the database. Without PRIMARY_ON, the primary moves only if this file exists
 
 # A major upgrade, also in the data directory: see docs/internals/protocols/upgrade.md.
-# pg_rewind leaves out what begins with pgsql_tmp only below a folder, so both names repeat that.
+# pg_rewind does not copy what begins with pgsql_tmp, but only below a folder, so both names repeat that. On its own node it deletes it.
 UPGRADE = f"{SET_ASIDE}/pgsql_tmp.upgrade"
 UPGRADE_ATTEMPTS = f"{UPGRADE}/attempts.json"
 UPGRADE_WORK = f"{UPGRADE}/work"  # Patroni is not started while this folder exists

@@ -1,6 +1,6 @@
 """Stops Patroni and PostgreSQL, and moves their data into a new folder. fluxpgd decides when that is safe.
 
-  set-database-aside DATA_DIR INTO    INTO is the folder pgsql_tmp.set-aside of DATA_DIR, or the one in it that is kept for good
+  set-database-aside DATA_DIR INTO    INTO is the folder for old copies in DATA_DIR, or the one in it that is kept for good
 """
 import errno
 import os

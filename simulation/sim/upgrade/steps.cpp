@@ -54,22 +54,20 @@ supervisor::UpgradeSettings Replication::upgrade_settings(std::size_t host) cons
 void Replication::tell_of_upgrade(std::size_t host) {
   if (!plays_upgrade() || !seen_.host(host).daemon)
     return;
-  tell_others(host,
-              supervisor::UpgradeHeard{
-                  seen_.host(host).signing->id(), {}, seen_.host(host).daemon->upgrade},
-              Service::kGossip);
+
   sim_.at(Duration::zero(), [this, host] { sim_.input(host, upgrade_disk(host)); });
 }
 
-void Simulation::perform(std::size_t index, const supervisor::AnnounceUpgrade& action) {
-  CHECK(replication_);
-  const supervisor::UpgradeStage stage = action.report.stage;
-  if (std::exchange(hosts_[index].daemon->upgrade, action.report).stage != stage) {
-    trace(index, std::string("its upgrade: ") + to_text(stage));
-    if (options_.at_upgrade_stage)
-      options_.at_upgrade_stage(index, action.report);
-  }
-  replication_->tell_of_upgrade(index);
+void Simulation::note_upgrade_stage(std::size_t index) {
+  Daemon& daemon = *hosts_[index].daemon;
+  const supervisor::ClusterView& view = daemon.agent.view();
+  const auto* report = view.part_of<supervisor::UpgradeReport>(view.self());
+  if (report == nullptr || report->stage == daemon.upgrade_stage)
+    return;
+  daemon.upgrade_stage = report->stage;
+  trace(index, std::string("its upgrade: ") + to_text(report->stage));
+  if (options_.at_upgrade_stage)
+    options_.at_upgrade_stage(index, supervisor::UpgradeReport(*report));
 }
 
 void Simulation::perform(std::size_t index, const supervisor::SaveUpgradeAttempts& action) {

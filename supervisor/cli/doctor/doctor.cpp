@@ -18,8 +18,8 @@
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
-#include "supervisor/daemon/status/event.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
+#include "supervisor/daemon/os/plain_text.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::doctor {
 
@@ -145,7 +145,7 @@ void withhold_remedies_of_consequences(std::vector<Finding>& findings) {
 
 // Other hosts and programs choose parts of these texts.
 std::string as_sentence(const std::string& text) {
-  const std::string plain = daemon::timeline::plain(text, kLongestSentence);
+  const std::string plain = daemon::plain_text(text, kLongestSentence);
   return plain.empty() || std::string_view(".?]").find(plain.back()) != std::string_view::npos
              ? plain
              : plain + ".";
@@ -158,7 +158,7 @@ void redact(Results& results, const SecretFilter& filter) {
   }
   for (auto& [place, section] : results.sections) {
     for (std::string& line : section.lines)
-      line = daemon::timeline::plain(filter(line), kLongestSentence);
+      line = daemon::plain_text(filter(line), kLongestSentence);
   }
 }
 

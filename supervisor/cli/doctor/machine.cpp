@@ -19,7 +19,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/json.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::doctor {
 

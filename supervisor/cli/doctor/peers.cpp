@@ -7,8 +7,8 @@
 #include "base/text.hpp"
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
-#include "supervisor/daemon/status/timeline.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
+#include "supervisor/daemon/output/status/timeline.hpp"
 
 namespace fluxpg::doctor {
 

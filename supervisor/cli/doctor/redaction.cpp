@@ -8,7 +8,7 @@
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/json.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::doctor {
 
@@ -63,7 +63,7 @@ std::string own_words(const std::string& sentence) {
 
 bool quotes_nothing(const std::string& code) {
   return is_among(code,
-                  "majority-lost voters-uncertain voter-lost recovery-needs-operator node-too-old "
+                  "majority-lost voters-uncertain voter-lost recovery-needs-operator "
                   "no-cluster one-disk commits-wait half-rewound commits-may-be-lost "
                   "duplicate-identity gossip-port-closed rejoin-needed two-clusters etcd-full "
                   "other-database abstains joining left "

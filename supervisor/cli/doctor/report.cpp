@@ -14,8 +14,8 @@
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/os/json.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
-#include "supervisor/daemon/status/timeline.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
+#include "supervisor/daemon/output/status/timeline.hpp"
 
 namespace fluxpg::doctor {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "supervisor/cli/all_nodes.hpp"
-#include "supervisor/daemon/status/timeline.hpp"
+#include "supervisor/daemon/output/status/timeline.hpp"
 
 namespace fluxpg::cli::ui {
 

@@ -8,7 +8,7 @@
 #include "supervisor/core/interface/action.hpp"
 #include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/core/interface/status.hpp"
-#include "supervisor/core/postgres/health/cluster_view.hpp"
+#include "supervisor/core/view/cluster_view.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -25,7 +25,8 @@ class Agent {
   // When handle(Tick) is due. If the call is late, this node abstains from votes for a while.
   TimePoint next_deadline() const;
   NodeStatus snapshot(const Now& now) const;
-  const health::ClusterView& vitals() const;
+  // Tells the probes what to measure. It is that of the last input.
+  const ClusterView& view() const;
   bool awaits_list() const;  // a decision depends on the Flux API, so that is asked more often
   bool stopped() const;      // the stop was announced, so the runtime may exit
 

@@ -227,12 +227,6 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
       tell_voter(now, facts, member, out);
     tell_unlisted(now, facts, member, out);
   }
-  for (const gossip::NodeInfo* old : facts.too_old()) {
-    out.add({"node-too-old", old->name,
-             old->name + " runs fluxpg " + old->version +
-                 ", which this release cannot work with. Update by way of 0.4.0. Until then, " +
-                 "planned work waits, and port 6432 may not work"});
-  }
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);
   if (Recovery::majority_is_lost(now, facts)) {
     parts.recovery.describe_loss(now, facts, out);

@@ -15,6 +15,7 @@
 #include "supervisor/core/report/failover.hpp"
 #include "supervisor/core/report/first_database.hpp"
 #include "supervisor/core/report/membership.hpp"
+#include "supervisor/core/view/describe.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -81,23 +82,9 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
 
 void tell_members(const Now& now, const Observation& facts, NodeStatus& out) {
   std::set<NodeId> told;
-  std::vector<etcd::Member> seats;
-  if (facts.view.has_list()) {
-    for (const etcd::Member& member : facts.view.list().members)
-      seats.push_back(member);
-  } else {
-    for (const KnownVoter& voter : facts.state.voters())
-      seats.push_back({voter.member, voter.name, {}, {}, false});
-  }
-  for (const etcd::Member& member : seats) {
-    NodeId node = facts.node_of(member.id);
-    for (const KnownVoter& voter : facts.state.voters()) {
-      if (!node && voter.member == member.id)
-        node = voter.node;  // the keys cannot be read without a majority
-    }
-    out.members.push_back(row(now, facts, node, &member));
-    if (node)
-      told.insert(node);
+  for (const Seat& seat : seats_of(facts)) {
+    out.members.push_back(row(now, facts, seat.node, &seat.member));
+    told.insert(seat.node);
   }
   for (const NodeId& id : out.nodes) {
     if (told.count(id) == 0)
@@ -105,22 +92,6 @@ void tell_members(const Now& now, const Observation& facts, NodeStatus& out) {
   }
   std::ranges::sort(out.members,
                     [](const MemberRow& a, const MemberRow& b) { return a.name < b.name; });
-}
-
-// Patroni's key comes first. It outlasts a node's daemon, and gossip may have the address of a
-// copied volume.
-void tell_addresses(const Observation& facts, const record::PatroniCluster& patroni,
-                    NodeStatus& out) {
-  for (const auto& [id, member] : facts.gossip.members()) {
-    if (facts.alive(id) || !out.addresses.contains(member.info.name))
-      out.addresses[member.info.name] = member.info.address;
-  }
-  if (!out.leader_key)
-    return;  // the keys may be old
-  for (const auto& [name, member] : patroni.members) {
-    if (!member.address.empty())
-      out.addresses[name] = member.address;
-  }
 }
 
 void tell_links(const Observation& facts, NodeStatus& out) {
@@ -331,21 +302,20 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
   out.slow_failover = report::words(parts.database.failover().obstacle(facts));
-  if (parts.database.failover().ready() && facts.view.list_is_current(now))
-    out.leader_key = parts.database.cluster().primary;
-  tell_addresses(facts, parts.database.cluster(), out);
+  out.leader_key = parts.judge.view().leader();
   out.replaced = facts.view.replaced();
   out.failures_survivable =
       out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   out.commits = commits(now, parts.database.cluster(), facts);
-  out.system_id = facts.view.database().empty() ? facts.postgres.system_id : facts.view.database();
+  out.system_id = parts.observer.database();
   out.own_etcd_answers = facts.view.own_answers(now);
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);
   tell_problems(now, facts, parts, out);
-  if (parts.judge.has_heard())
-    parts.judge.view().describe(out);
+  describe_vitals(parts.judge.view(), out);
+  parts.judge.describe(out);
   parts.upgrade.describe(now, facts, parts.database.cluster(), out);
+  parts.upkeep.describe(now, out);
   return out;
 }
 

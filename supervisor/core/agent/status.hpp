@@ -1,6 +1,7 @@
 // Collects what `fluxpgctl status` and the metrics show.
 #pragma once
 
+#include "supervisor/core/agent/upkeep.hpp"
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "supervisor/core/etcd/member/etcd_member.hpp"
 #include "supervisor/core/etcd/member/leave.hpp"
@@ -29,6 +30,7 @@ struct Parts {
   const FirstDatabase& first_database;
   const Database& database;
   const Upgrade& upgrade;
+  const Upkeep& upkeep;
 };
 
 NodeStatus describe(const Now& now, const Observation& observed, const Parts& parts);

@@ -157,13 +157,26 @@ struct Say {
     kFoundingPromised,
   } event = Event::kNone;
 };
-using Action =
-    std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd,
-                 AskPostgres, RunPatroni, StopPatroni, WriteHosts, EndWalReceiver, RouteClients,
-                 Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
-                 CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName,
-                 AskForSoundCopy, EndQuery, FreeWal, RunUpgradeStep, SaveUpgradeAttempts,
-                 AnnounceUpgrade, EndPooledSessions, GiveUpWayBack, LookAtRepository, ReadCopy>;
+using Action = std::variant<
+    // The node itself, the other nodes, and etcd.
+    Persist, Say, TakeName, Send, SendReport, AskEtcd, RunEtcd, StopEtcd, ArchiveEtcdData,
+    RestoreEtcd,
+    // Requests to probes.
+    AskPostgres, AskOpinion, WatchServer, CompareWal, ReadCopy, LookAtRepository, ReadSetupFiles,
+    ReadSettings, MeasureWalHolders, FindMoveObstacle,
+    // Patroni and PostgreSQL.
+    RunPatroni, StopPatroni, SwitchOver, RestartPostgres, RestartPrograms, WriteHosts,
+    EndWalReceiver, RunSetupStep, RunUpgradeStep, SaveUpgradeAttempts, AdvanceSlots, ShareCores,
+    // Repairs.
+    GiveFirstAid, SetMembershipAside, SetDatabaseAside, DeleteOldCopy, ClearMap, RebuildIndex,
+    // The disk.
+    LimitWrites, ResizeReserves, EndQuery, EndWriters, FreeWal, GiveUpWayBack, DeleteDumps,
+    LimitDumps, RunDumpTask,
+    // Variables.
+    ReadRoles, SetPassword, MendRoles, ReplicateWith, KeepSecrets,
+    // Clients.
+    RouteClients, SetRoute, LetPrimaryStop, RunPool, KeepPoolRole, KillRouter, EndPooledSessions,
+    EndIdleReaders, EndConnections>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

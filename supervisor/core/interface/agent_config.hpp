@@ -10,6 +10,7 @@
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
+#include "supervisor/core/interface/dumps.hpp"
 #include "supervisor/core/interface/first_database.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
@@ -18,7 +19,8 @@
 
 namespace fluxpg::supervisor {
 
-// A survivor goes on by itself only if all live nodes announce at least this number.
+// Each node announces the rules that it follows, and 0.6.0 announces none. Whatever needs all nodes
+// to know something new compares this number, such as a survivor that goes on by itself.
 constexpr std::uint32_t kProtocol = 1;
 
 struct AgentConfig {
@@ -32,9 +34,14 @@ struct AgentConfig {
   std::int64_t etcd_quota = std::int64_t{2} << 30;  // of etcd's database, in bytes
   bool shadow = false;                              // EVICTIONS=shadow
   bool runs_patroni = true;
-  bool quorum_commit = true;                             // SYNCHRONOUS=quorum or strict
-  bool strict_commit = false;                            // SYNCHRONOUS=strict
-  bool fast_failover = true;                             // FAILOVER=verdict
+  bool quorum_commit = true;               // SYNCHRONOUS=quorum or strict
+  bool strict_commit = false;              // SYNCHRONOUS=strict
+  bool fast_failover = true;               // FAILOVER=verdict
+  bool has_pool = false;                   // only the image has one
+  bool local_reads = false;                // LOCAL_READS=on
+  Duration replica_max_lag = seconds(10);  // of a standby that gets the reads of the read port
+  std::string postgres_volume;             // its path, for people
+  std::string etcd_volume;
   Duration sick_after = seconds(8);                      // see health::diagnose
   std::vector<SetupStep> setup;                          // as they were when the daemon started
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
@@ -48,6 +55,7 @@ struct AgentConfig {
   MembershipSettings rules;
   PlacementSettings placement;
   UpgradeSettings upgrade;
+  DumpSettings dumps;
   gossip::Config gossip;
   discovery::ListingConfig listing;
   std::uint64_t seed = 1;

@@ -7,8 +7,6 @@ namespace fluxpg::supervisor {
 Pace bulletin_pace(TimePoint now, const PaceFacts& facts) {
   if (facts.nodes <= kFullRateUpTo || facts.both_decide)
     return {};
-  if (!facts.reader_waits)
-    return {};
   const Duration round = facts.nodes * kBulletinRepeat;
   const Duration until_turn =
       round - (now.time_since_epoch() + facts.turn * kBulletinRepeat) % round;

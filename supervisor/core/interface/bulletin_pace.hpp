@@ -15,7 +15,6 @@ struct PaceFacts {
   std::int64_t nodes = 1;    // that live
   std::int64_t turn = 0;     // the reader's place, counted from the author's
   bool both_decide = false;  // each is the primary or a voter
-  bool reader_waits = true;  // false: it knows of no grace, like a node of 0.5.0
   Duration calm_for{};       // since the bulletin's last news, or since the reader came
 };
 

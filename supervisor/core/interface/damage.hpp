@@ -83,11 +83,6 @@ struct DatabaseSetAside {};  // the answer, once all is moved
 struct DeleteOldCopy {
   bool of_old_version = false;  // what a major upgrade has kept, instead
 };
-// Asks all nodes to read their pages. Each one that finds them sound repeats `id` in its report. 0
-// withdraws the request.
-struct AskForSoundCopy {
-  std::uint64_t id = 0;
-};
 
 // Earlier repairs are forgotten after this time.
 constexpr Duration kRepairsCountFor = std::chrono::hours(24);

@@ -14,8 +14,10 @@
 #include "gossip/core/node.hpp"
 #include "supervisor/core/interface/damage.hpp"
 #include "supervisor/core/interface/disk.hpp"
+#include "supervisor/core/interface/findings.hpp"
 #include "supervisor/core/interface/first_database.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/node_report.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/setup.hpp"
 #include "supervisor/core/interface/upgrade.hpp"
@@ -121,14 +123,7 @@ struct SetupStepEnded {
 struct PostgresSettingsChecked {
   std::string error;
 };
-// A node's report, also this node's own, and when it last arrived.
-struct VitalsHeard {
-  NodeId node;
-  TimePoint at;
-  health::Report report;
-  // Of its figures at that time. In a large cluster, most reports are repeated rarely.
-  Duration age = {};
-};
+
 struct OpinionHeard {
   NodeId node;
   health::SecondOpinion opinion;
@@ -141,13 +136,25 @@ struct PortsSeen {
   bool operator==(const PortsSeen&) const = default;
 };
 
-using Input =
-    std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown,
-                 EtcdReplied, HostStatus, PostgresSeen, PostgresReplied, EtcdRestored,
-                 OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
-                 SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked,
-                 VitalsHeard, OpinionHeard, WorkOrdered, WorkWanted, DiskSeen, WalFreed,
-                 WaysBackSeen, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
-                 UpgradeStepEnded, UpgradeOrdered, PortsSeen, RepositorySeen, AppSeen, CopySeen>;
+using Input = std::variant<
+    // The other nodes, the list of nodes, and etcd.
+    Tick, MessageReceived, ConnectionLost, ReportHeard, PortsSeen, ListingAnswered, InstancesKnown,
+    AppSeen, EtcdReplied, EtcdRestored,
+    // An operator.
+    OperatorCommand, StopRequested, WorkOrdered, UpgradeOrdered,
+    // Patroni and PostgreSQL.
+    HostStatus, PostgresSeen, PostgresReplied, PatroniAnswered, WalReceiverEnded, ServerSeen,
+    ServerExamined, OpinionHeard, SetupSeen, SetupStepEnded, PartMeasured, UpgradeDiskSeen,
+    UpgradeStepEnded,
+    // Damage and copies.
+    DiagnosisSeen, DataSeen, ReplicaSeen, DatabaseSetAside, PagesSeen, IndexRebuildEnded,
+    RepositorySeen, CopySeen, BackupsReported,
+    // The disk.
+    DiskSeen, WalHoldersSeen, WalFreed, DumpTaskEnded,
+    // Variables.
+    VariablesRead, PostgresSettingsChecked, SettingsSeen, RolesSeen, RolesChanged,
+    // Clients.
+    PrimaryWillStop, PoolDrained, PoolSeen, RouterSeen, ConnectionsSeen, TrafficSeen,
+    MoveObstacleSeen>;
 
 }  // namespace fluxpg::supervisor

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/ids.hpp"
@@ -31,6 +32,7 @@ struct PlacementSettings {
 struct Load {
   double trips = 0;
   double commits = 0;  // that wait for standbys
+  bool operator==(const Load&) const = default;
 };
 
 struct Traffic {
@@ -38,6 +40,7 @@ struct Traffic {
   std::map<std::string, Load> loads;
   std::uint32_t confirmations = 0;  // for so many standbys a commit waits
   bool moves_by_default = false;    // the database was created by a release that moves the primary
+  bool operator==(const Traffic&) const = default;
 };
 
 // Gossip passes on another node's round trips only when a link changes its state, so each node
@@ -47,19 +50,21 @@ struct PlacementReport {
   std::optional<Traffic> traffic = {};                  // of the primary
   std::string primary_on = {};
   bool reads_locally = false;  // clients use LOCAL_READS there
+  bool operator==(const PlacementReport&) const = default;
 };
 
-// A node's report, also this node's own, and when it last arrived.
-struct PlacementHeard {
-  NodeId node;
-  TimePoint at;
-  PlacementReport report;
-  Duration oldest_local_transaction = {};  // as in that node's LocalReads
+// It comes every few seconds. nullopt: this node is no primary, or has not counted twice yet.
+struct TrafficSeen {
+  std::optional<Traffic> traffic;
 };
 
-// What a move of the primary, which is this node, would harm. Measured while
-// NodeStatus::awaits_calm is set.
-struct SessionsSeen {
+// The answer is MoveObstacleSeen, but an obstacle is looked for again only after a rest.
+struct FindMoveObstacle {
+  std::set<std::string> node_slots;  // the replication slots that Patroni keeps for nodes
+};
+
+// What a move of the primary, which is this node, would harm.
+struct MoveObstacleSeen {
   TimePoint asked_at;
   std::string obstacle;  // what the move must wait for; empty: nothing
 };
@@ -72,6 +77,7 @@ struct ClientTrips {
   // Of the last minute's round trips that were local; nullopt: there were none.
   std::optional<double> share = {};
   std::uint64_t primary_last_minute = 0;
+  bool operator==(const ClientTrips&) const = default;
 };
 
 // What a node with LOCAL_READS=on says about the reads at its pool.
@@ -80,9 +86,10 @@ struct LocalReads {
   std::uint64_t primary = 0;
   // Of the last minute's reads that were local; nullopt: there were none.
   std::optional<double> share = {};
-  std::string why = {};                    // no read is local now
-  std::optional<ClientTrips> trips = {};   // nullopt: the node runs 0.4.0
+  std::string why = {};  // no read is local now
+  ClientTrips trips = {};
   Duration oldest_local_transaction = {};  // the age of the oldest that is open on its standby
+  bool operator==(const LocalReads&) const = default;
 };
 
 }  // namespace fluxpg::supervisor

@@ -71,9 +71,6 @@ inline constexpr ProblemKind kProblemKinds[] = {
     // The primary cannot commit, and the message names the cause. See [sick or
     // busy](health.md#sick-or-busy).
     {"cannot-commit", "Remove the cause on the primary, or wait for a new one."},
-    // That node runs a release that is too old to work with this release. See [Older
-    // releases](older-releases.md).
-    {"node-too-old", "Update all nodes one release at a time."},
     // The nodes have not bootstrapped a cluster yet, or this node has not found it. *Now* says what
     // they wait for.
     {"no-cluster", "Wait, or start the nodes that the bootstrap waits for."},
@@ -355,6 +352,7 @@ struct Problem {
   std::string text;  // one sentence
   Severity severity = Severity::kError;
   std::string subject = {};  // tells problems of one code and node apart, such as two variables
+  bool operator==(const Problem&) const = default;
 
   // Stays the same while the sentence changes, and on every node that sees the problem.
   std::string id() const { return code.text() + (" " + node) + " " + subject; }

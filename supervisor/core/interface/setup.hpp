@@ -18,6 +18,9 @@ struct SetupStep {
 // so etcd has no record of it.
 inline constexpr const char* kAdmitClients = "admitting clients";
 
+// The set-up is not over, so its files may still be corrected. SetupSeen tells of them.
+struct ReadSetupFiles {};
+
 // What this node's database and its folder of set-up files look like now.
 struct SetupSeen {
   bool is_closed = false;    // PostgreSQL keeps clients out: see database/extension/creation.c

@@ -1,4 +1,4 @@
-// What `fluxpgctl status` and the metrics show. supervisor/daemon/status/report turns it into text.
+// What `fluxpgctl status` and the metrics show. supervisor/daemon/output/report turns it into text.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +11,7 @@
 #include "base/names.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/node_report.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/problem.hpp"
 #include "supervisor/core/interface/standing.hpp"
@@ -99,14 +100,13 @@ struct Activity {
   std::string what;
   std::string waits_for;  // empty: nothing
   NodeId newcomer = {};   // the joining node, if there is one
-  // For the parts of the daemon that react to an activity.
+  // For the journal and the log.
   enum class Kind : std::uint8_t {
     kOther,
     kFounding,
     kRepair,
     kCopy,
     kRestart,
-    kHold,
     kMove
   } kind = Kind::kOther;
   std::string node = {};   // that it is about; empty: this one, or the cluster
@@ -155,15 +155,12 @@ struct DumpsView {
   std::size_t copies = 0;   // so many nodes have it
 };
 
-using Figures = std::map<std::string, double>;
-
 struct NodeStatus {
   std::string app;
   std::string version;
   std::vector<Problem> problems;  // the worst first; changed by the functions below
   std::vector<Problem> warnings;
   std::vector<Suggestion> suggestions;
-  bool awaits_calm = false;          // this primary is about to move, and needs SessionsSeen
   bool awaits_new_database = false;  // `found --new-database` would end this node's wait
   Commits commits = Commits::kUnknown;
   std::optional<bool> writable;  // a new session can commit on the primary; nullopt: not measured
@@ -193,9 +190,8 @@ struct NodeStatus {
   std::optional<OrderView> order;
   // The node that holds Patroni's; empty: none; nullopt: it cannot be read.
   std::optional<std::string> leader_key;
-  // Where each node's PostgreSQL runs now, by name. A node keeps its name when it moves, so the
-  // name does not tell.
-  std::map<std::string, std::string> addresses;
+  // The primary that has lately had new transactions held, as it does before a planned stop.
+  std::string held_by;
   std::vector<Volume> volumes;
   // Why a failover would wait for Patroni's leader key to expire; empty: it would not.
   std::string slow_failover;
@@ -224,16 +220,7 @@ struct NodeStatus {
       return problem.code == code && (node.empty() || problem.node == node);
     });
   }
-  // By name, of this node's links that work.
-  std::map<std::string, std::uint32_t> own_round_trips() const {
-    std::map<std::string, std::uint32_t> found;
-    for (const MatrixLink& link : links) {
-      const auto row = std::ranges::find(members, link.to, &MemberRow::node);
-      if (link.from == self && link.state == gossip::LinkState::kOk && row != members.end())
-        found[row->name] = link.rtt_ms;
-    }
-    return found;
-  }
+
   bool has(Code code) const { return std::ranges::count(problems, code, &Problem::code) != 0; }
   Health health() const {
     if (problems.empty())

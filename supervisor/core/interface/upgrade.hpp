@@ -117,14 +117,6 @@ struct UpgradeReport {
   std::string refusal;  // of the last rehearsal
   bool operator==(const UpgradeReport&) const = default;
 };
-struct AnnounceUpgrade {
-  UpgradeReport report;
-};
-struct UpgradeHeard {
-  NodeId node;
-  TimePoint at;
-  UpgradeReport report;
-};
 
 struct UpgradeOrdered {
   enum class What : std::uint8_t {

@@ -43,8 +43,7 @@ struct Report {
   std::uint64_t damage_id = 0;  // new for each damage that a new copy would mend; 0: there is none
   // The damage of other nodes after which all pages here were read, and were sound.
   std::vector<std::uint64_t> verified_for;
-  std::uint64_t wants_sound_copy = 0;  // see AskForSoundCopy. `verified_for` answers it
-  bool reads_on_request = false;       // false: a node of 0.3.0, which does not answer that
+  std::uint64_t wants_sound_copy = 0;  // see SoundCopy. `verified_for` answers it
   // Files that the primary should replace by rebuilding their index.
   std::vector<std::string> damaged_indexes;
   bool rebuilds = false;      // the primary is doing so
@@ -62,7 +61,8 @@ struct Report {
   std::uint64_t done_mb = 0;
   std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
 
-  // Only this node's agent gets these two.
+  // Only this node's agent gets these three.
+  int lag_level = 0;            // grows by one with each doubling of a standby's lag
   bool replay_is_held = false;  // by a pause, a delay or a query
   // A number for each kind of `work`, which grows while that advances.
   std::map<std::string, std::uint64_t> marks;

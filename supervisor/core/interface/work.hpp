@@ -43,12 +43,7 @@ struct WorkOrdered {
   std::string successor = {};  // empty: the best one
   bool only_pending = false;   // restarts only nodes that need it for a setting
 };
-// Changed settings need a restart, or this node is next to change its secret.
-struct WorkWanted {
-  Work work = Work::kRestart;
-  bool despite_unwell = false;  // the nodes that do not work may need this very change
-  bool is_over = false;         // nothing is wanted any more, so the attempts so far have helped
-};
+
 // The answer to SwitchOver and RestartPostgres. kAgreed: it is done, or goes on.
 struct PatroniAnswered {
   enum class Outcome : std::uint8_t {
@@ -71,9 +66,10 @@ struct RestartPostgres {
 };
 // Saves the next secret, and restarts all programs of this node with it.
 struct RestartPrograms {};
-// Tells the other nodes which work runs here; nullopt: none.
-struct AnnounceWork {
-  std::optional<Work> work;
+// The work that runs on a node.
+struct WorkReport {
+  Work work = Work::kSwitchover;
+  bool operator==(const WorkReport&) const = default;
 };
 
 // Whether the PostgreSQL of a node that leaves may stop.

@@ -284,7 +284,8 @@ void EtcdView::took_decision(const Now& now, const etcd::RangeResult& range) {
 // A malformed ballot is counted and dropped, because nothing else depends on it.
 void EtcdView::took_referendum(const etcd::KeyValue* kv) {
   const std::int64_t revision = kv == nullptr ? 0 : kv->mod_revision;
-  if (std::exchange(referendum_revision_, revision) == revision)
+  const auto before = std::exchange(referendum_revision_, revision);
+  if (before == revision)
     return;
   referendum_.reset();
   if (kv == nullptr)

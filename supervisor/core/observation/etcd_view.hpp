@@ -41,8 +41,10 @@ class EtcdView {
   // Only a major upgrade changes the database's identifier, so that key is read again only on
   // request.
   void doubt_database() {
-    if (!database_.empty() && !std::exchange(database_is_doubted_, true))
-      refresh_soon();
+    if (database_.empty() || database_is_doubted_)
+      return;
+    database_is_doubted_ = true;
+    refresh_soon();
   }
   // This node has just written this record.
   void note_record(const Now& now, record::Record record, Epoch revision);

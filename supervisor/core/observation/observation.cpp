@@ -175,18 +175,6 @@ const gossip::NodeInfo* Observation::node_at_same_address(const Now& now,
   return nullptr;
 }
 
-std::vector<const gossip::NodeInfo*> Observation::too_old() const {
-  std::vector<const gossip::NodeInfo*> found;
-  for (const auto& [id, member] : gossip.members()) {
-    const std::string& version = member.info.version;
-    const bool is_too_old =
-        version.starts_with("0.1.") || version.starts_with("0.2.") || version.starts_with("0.3.");
-    if (alive(id) && is_too_old)
-      found.push_back(&member.info);
-  }
-  return found;
-}
-
 std::vector<const gossip::NodeInfo*> Observation::with_etcd() const {
   std::vector<const gossip::NodeInfo*> result;
   for (const auto& [id, member] : gossip.members()) {

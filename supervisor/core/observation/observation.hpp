@@ -142,9 +142,6 @@ struct Observation {
   // True if gossip reports the node dead, and its etcd has answered since. Then only its daemon is
   // gone or unreachable.
   bool reachable_only_through_etcd(const Now& now, const NodeId& node) const;
-  // The live nodes of a release before the last one. Their pools do not work with this one, and the
-  // oldest take no turns.
-  std::vector<const gossip::NodeInfo*> too_old() const;
   // Live members of any cluster, without suspects.
   std::vector<const gossip::NodeInfo*> with_etcd() const;
   // Of these, those of another cluster than this node's.

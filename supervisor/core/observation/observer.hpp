@@ -76,6 +76,10 @@ class Observer {
   TimePoint next_tick() const { return gossip_.next_deadline(); }
   // For parts that have written to etcd.
   EtcdView& view() { return cluster_.view; }
+  // The system identifier of the cluster's database, or else of this node's; empty: unknown.
+  const std::string& database() const {
+    return cluster_.view.database().empty() ? postgres_.system_id : cluster_.view.database();
+  }
   // A voter's daemon does not answer gossip.
   bool has_silent_voter() const { return cluster_.has_silent_voter; }
   // Another live node answers with this node's id, and this node may be the copy.

@@ -88,7 +88,6 @@ PatroniCluster::Member member_from(const Json& json) {
   if (json.contains("state"))
     member.streams = text_at(json, "replication_state") == "streaming";
   member.waits_for_standby = is_on(json, "waits_for_standby");
-  member.knows_absent = is_on(json, "knows_absent");
   const Json tags = json.value("tags", Json::object());
   member.may_lead = !is_on(tags, "nofailover");
   member.may_confirm = !is_on(tags, "nosync");

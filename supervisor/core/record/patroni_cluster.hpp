@@ -24,10 +24,8 @@ struct PatroniCluster {
   struct Member {
     std::string host;  // name or address of PostgreSQL
     bool replica = false;
-    std::optional<bool> streams = {};  // nullopt: the key has no `state`
-    bool waits_for_standby = false;    // a primary that holds commits back
-    // Its Patroni obeys with_absent(), and wins no election with old votes.
-    bool knows_absent = false;
+    std::optional<bool> streams = {};     // nullopt: the key has no `state`
+    bool waits_for_standby = false;       // a primary that holds commits back
     std::vector<TimePart> takeover = {};  // of a primary, since the leader key was free
     bool may_lead = true;                 // it has no tag `nofailover`
     bool may_confirm = true;              // it has no tag `nosync`

@@ -31,8 +31,6 @@ std::string words(const std::optional<supervisor::FailoverObstacle>& obstacle) {
       return "evictions are paused";
     case Kind::kNoSynchronousStandby:
       return "no standby confirms commits";
-    case Kind::kOlderRelease:
-      return "a node runs an older release";
     case Kind::kNamesAreNotUsed:
       return "not every node reaches PostgreSQL by the names of the nodes yet";
     case Kind::kSickInARow:

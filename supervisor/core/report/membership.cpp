@@ -145,9 +145,6 @@ struct WaitWords {
   std::string operator()(const wait_for::Consent&) const {
     return "its consent, which takes up to two minutes";
   }
-  std::string operator()(const wait_for::UpdateOfAllNodes&) const {
-    return "the update of all nodes";
-  }
   std::string operator()(const wait_for::AnotherPrimary&) const {
     return "another node to become the primary";
   }

@@ -19,12 +19,4 @@ std::string words(const supervisor::RungCause& cause) {
   return "it " + trouble_of(std::get<supervisor::Standstill>(cause));
 }
 
-std::string words(const std::optional<supervisor::RungWait>& wait) {
-  if (!wait)
-    return "";
-  if (const auto* refusal = std::get_if<supervisor::PrimaryDoesNotServe>(&*wait))
-    return "the primary to serve this node: " + refusal->error;
-  return "a comparison of its WAL with the primary's";
-}
-
 }  // namespace fluxpg::report

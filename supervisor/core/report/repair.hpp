@@ -11,7 +11,5 @@ namespace fluxpg::report {
 // Continues "PostgreSQL on NODE".
 std::string trouble_of(const supervisor::Standstill& standstill);
 std::string words(const supervisor::RungCause& cause);
-// Empty for nullopt.
-std::string words(const std::optional<supervisor::RungWait>& wait);
 
 }  // namespace fluxpg::report

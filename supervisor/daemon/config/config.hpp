@@ -109,8 +109,6 @@ struct Settings {
   std::string postgres_check_program = "/usr/local/bin/check-settings";
   std::string setup_dir = "/docker-entrypoint-initdb.d";
   std::string setup_program = "/usr/local/bin/set-up-database";
-  Duration primary_rest = seconds(30);                    // has no effect, but files may name it
-  std::string backup_status_file = FLUXPG_BACKUP_REPORT;  // the same
 
   supervisor::MembershipSettings rules;
   gossip::Config gossip;

@@ -116,8 +116,6 @@ void add_postgres(Rows& t) {
                    "its scripts and SQL files run once, at the first start"));
   t.push_back(text("postgres.setup_program", "", Kind::kPath, AT(setup_program),
                    "runs one step of the first start"));
-  t.push_back(text("postgres.backup_status_file", "", Kind::kPath, AT(backup_status_file),
-                   "has no effect"));
   t.push_back(text("postgres.settings", "POSTGRES_SETTINGS", Kind::kText, AT(postgres_settings),
                    "NAME=VALUE, separated by commas, or the path of a file with one on each line; "
                    "the same on every node"));
@@ -289,7 +287,6 @@ void add_rules(Rows& t) {
                    "an uncommitted plan may then be replaced"));
   t.push_back(time("rules.identity_wait", "", AT(rules.identity_wait), 0, kMin,
                    "before etcd starts: does another answer with our id?"));
-  t.push_back(time("rules.primary_rest", "", AT(primary_rest), kS, 10 * kMin, "has no effect"));
   t.push_back(
       number("rules.history", "", AT(rules.history), 10, 1000, "closed decisions kept in etcd"));
   t.push_back(

@@ -6,13 +6,14 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <system_error>
 #include <thread>
 
 #include "base/check.hpp"
-#include "supervisor/daemon/os/timers.hpp"
+#include "supervisor/daemon/os/context.hpp"
 
 namespace fluxpg::daemon {
 
@@ -72,6 +73,44 @@ class BackgroundTask {
   Timers& timers_;
   std::shared_ptr<Bell> bell_ = std::make_shared<Bell>();
   bool busy_ = false;
+};
+
+// Runs such calls one after the other, in the order in which they were given.
+class BackgroundQueue {
+ public:
+  explicit BackgroundQueue(const Context& context) : context_(context), task_(context.timers) {}
+
+  template <class Work, class OnDone>
+  void run(Work work, OnDone done) {
+    const auto ended = [this, done](const auto& result) {
+      waiting_.pop_front();
+      if (!waiting_.empty())
+        begin_first();
+      done(result);
+    };
+    waiting_.push_back([this, work, ended] { return task_.run(work, ended); });
+    if (waiting_.size() == 1)
+      begin_first();
+  }
+
+  template <class Work>
+  void run(Work work) {
+    const auto with_result = [work] {
+      work();
+      return true;
+    };
+    run(with_result, [](bool) {});
+  }
+
+ private:
+  void begin_first() {
+    if (!waiting_.front()())
+      context_.later(seconds(1), [this] { begin_first(); });
+  }
+
+  const Context& context_;
+  BackgroundTask task_;
+  std::deque<std::function<bool()>> waiting_;  // the first one runs
 };
 
 }  // namespace fluxpg::daemon

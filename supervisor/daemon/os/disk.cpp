@@ -8,7 +8,6 @@
 #include <filesystem>
 
 #include "base/ids.hpp"
-#include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/os/contents/contents.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
@@ -76,17 +75,6 @@ std::optional<supervisor::Volume> volume_of(const std::string& directory) {
     return std::nullopt;
   return supervisor::Volume{directory, std::uint64_t{found.f_bavail} * found.f_frsize,
                             std::uint64_t{found.f_blocks} * found.f_frsize};
-}
-
-std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
-  std::string full;
-  for (const supervisor::Volume& volume : volumes) {
-    if (supervisor::health::is_low({volume.bytes, volume.free_bytes}))
-      full += (full.empty() ? "" : " and ") + volume.path;
-  }
-  return full.empty() ? ""
-                      : "less than a tenth of the disk is free: " + full +
-                            ". Writes are refused before it is full";
 }
 
 std::string postgres_version(const std::string& data_dir) {

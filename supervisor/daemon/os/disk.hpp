@@ -23,10 +23,13 @@ struct Aside {
   std::uint64_t bytes = 0;
 };
 Aside set_aside(const std::string& data_dir);
+// From this number of old directories on, `status` asks an operator to delete some. At kMostAside,
+// no data is moved aside any more.
+constexpr std::size_t kAskAboutAside = 5;
+constexpr std::size_t kMostAside = 10;
 // The file system of this directory; nullopt if that cannot be read.
 std::optional<supervisor::Volume> volume_of(const std::string& directory);
-// A sentence that names the directories whose disk is almost full; "" if there are none.
-std::string disk_problem(const std::vector<supervisor::Volume>& volumes);
+
 // The major version of PostgreSQL that wrote the data; empty if there is none.
 std::string postgres_version(const std::string& data_dir);
 // PostgreSQL's system identifier, from global/pg_control; empty if there is none.

@@ -29,14 +29,14 @@ std::string ascii_json(const Json& json) {
 }
 
 template <class Json, class Value>
-std::string json_without_defaults(const Value& value) {
+Json without_defaults(const Value& value) {
   static const Json kDefaults = Value{};
   Json json = value;
   for (const auto& [name, usual] : kDefaults.items()) {
     if (json[name] == usual)
       json.erase(name);
   }
-  return ascii_json(json);
+  return json;
 }
 
 }  // namespace fluxpg::daemon

@@ -72,7 +72,8 @@ std::string LogTail::read_up_to(const std::string& path, std::uintmax_t size, st
       return line.substr(0, begun_.empty() ? kMostLogBytes : 0);
     at_.offset += line.size() + 1;
     line.insert(0, std::exchange(begun_, ""));
-    if (!std::exchange(inside_line, false))
+    const bool is_rest_of_line = std::exchange(inside_line, false);
+    if (!is_rest_of_line)
       take(line);
   }
   return "";

@@ -1,5 +1,6 @@
 #include "supervisor/daemon/os/node_files.hpp"
 
+#include <fluxpg/contract.h>
 #include <unistd.h>
 
 #include <array>
@@ -136,6 +137,10 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
   if (done)
     done = write_atomically(marker, made_for + digest_of_pairs(settings), 0644);
   return done;
+}
+
+bool has_pool(const Settings& settings) {
+  return settings.patroni_manage && is_there(FLUXPG_POOL_RUN);
 }
 
 Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted) {

@@ -45,6 +45,9 @@ PostgresTls postgres_tls(const Settings& settings);
 Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self,
                         std::uint64_t serial);
 
+// Only the image has one, with HAProxy before it.
+bool has_pool(const Settings& settings);
+
 Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted);
 
 }  // namespace fluxpg::daemon

@@ -6,12 +6,12 @@
 
 #include "base/version.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/etcd/damaged_files.hpp"
-#include "supervisor/daemon/health/reserve.hpp"
 #include "supervisor/daemon/os/clocks.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
-#include "supervisor/daemon/status/status_answers.hpp"
+#include "supervisor/daemon/os/volume/damaged_files.hpp"
+#include "supervisor/daemon/os/volume/reserve.hpp"
+#include "supervisor/daemon/output/status/status_answers.hpp"
 
 namespace fluxpg::daemon {
 
@@ -53,7 +53,7 @@ int Daemon::run() {
 }
 
 void Daemon::begin() {
-  health::make_room_to_start(settings_);
+  make_room_to_start(settings_);
   const auto failure = open();
   if (failure && failure->exit != 0)
     return end(failure->exit, failure->sentence);
@@ -66,7 +66,11 @@ void Daemon::begin() {
   if (!keys)
     return end(1, keys.error());
   keys_ = std::move(*keys);
-  settings_.nodes.empty() ? address_.look() : find_entry();
+  if (settings_.nodes.empty()) {
+    address_.look();
+  } else {
+    find_entry();
+  }
 }
 
 void Daemon::find_entry() {
@@ -192,7 +196,7 @@ StatusReply Daemon::answer_status(const StatusRequest& request) {
         address_.trouble().empty() ? "it does not know its own address yet." : address_.trouble();
     return answer_while_starting(request, settings_.app, why);
   }
-  if (auto reply = node_->ask_services(request))
+  if (auto reply = node_->ask_outputs(request))
     return std::move(*reply);
   return answer(request, node_->snapshot(), *identity_,
                 [this](supervisor::OperatorCommand says) { context_.feed(std::move(says)); });
@@ -252,7 +256,8 @@ void Daemon::work() {
     return;
   if (node_->failed())
     exit_ = 1;
-  if (stopping_ && node_->stopped() && !std::exchange(ending_, true)) {
+  if (stopping_ && node_->stopped() && !ending_) {
+    ending_ = true;
     context_.later(kLastWords, [this] { exit_ = 0; });
   }
 }

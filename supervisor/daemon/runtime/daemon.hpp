@@ -5,13 +5,13 @@
 #include <optional>
 #include <string>
 
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/lock.hpp"
-#include "supervisor/daemon/os/supervisord.hpp"
+#include "supervisor/daemon/output/status/status_socket.hpp"
 #include "supervisor/daemon/runtime/address_finder.hpp"
 #include "supervisor/daemon/runtime/entry_finder.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
 #include "supervisor/daemon/runtime/signals.hpp"
-#include "supervisor/daemon/status/status_socket.hpp"
 
 namespace fluxpg::daemon {
 

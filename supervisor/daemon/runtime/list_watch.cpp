@@ -32,9 +32,11 @@ bool ListWatch::take(const gossip::Bulletin& bulletin) {
     list_.call(members_, false);  // the caller may be a member that no list has any more
   standing_.held_for = context_.now().boot - started_;
   const bool may_move = host_.restart && context_.settings.advertise_address.empty();
-  if (may_move &&
-      discovery::has_moved(standing_, list_.lookup().addresses(), *call, bulletin.from == host_.id))
-    std::exchange(host_.restart, nullptr)("This node's address is now " + call->dialled);
+  if (may_move && discovery::has_moved(standing_, list_.lookup().addresses(), *call,
+                                       bulletin.from == host_.id)) {
+    const auto restart = std::exchange(host_.restart, nullptr);
+    restart("This node's address is now " + call->dialled);
+  }
   return true;
 }
 
@@ -45,15 +47,12 @@ void ListWatch::look() {
   list_.lookup().set_self(host_.address, clues.reached_at);
   discovery::Addresses silent = clues.listed;
   members_.clear();
-  const supervisor::NodeStatus status = host_.status();
-  for (const supervisor::MemberRow& member : status.members) {
-    const auto endpoint = endpoint_from_text(member.endpoint);
-    if (!endpoint)
+  for (const supervisor::NodeView& node : host_.view.all_nodes()) {
+    if (node.endpoint.address.empty())
       continue;
-    members_.insert(endpoint->address);
-    if (!contains(status.nodes, member.node))
-      continue;
-    silent.erase(endpoint->address);
+    members_.insert(node.endpoint.address);
+    if (node.lives())
+      silent.erase(node.endpoint.address);
   }
   list_.call(silent, false);
   std::erase_if(silent_since_,

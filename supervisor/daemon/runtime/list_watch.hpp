@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/view/cluster_view.hpp"
 #include "supervisor/daemon/runtime/own_list.hpp"
 
 namespace fluxpg::daemon {
@@ -17,7 +17,7 @@ class ListWatch {
   struct Host {
     NodeId id;
     std::string address;
-    std::function<supervisor::NodeStatus()> status;
+    const supervisor::ClusterView& view;
     std::function<void(const std::string& why)> restart;
   };
   ListWatch(const Context& context, OwnList& list, Host host);

@@ -5,12 +5,11 @@
 
 #include "supervisor/daemon/os/state_file.hpp"
 #include "supervisor/daemon/runtime/kept_name.hpp"
+#include "supervisor/daemon/runtime/report_codec.hpp"
 
 namespace fluxpg::daemon {
 
 namespace {
-
-constexpr Duration kWriteHostsAgain = seconds(2);
 
 Level level_of(supervisor::Say::Level level) {
   using Said = supervisor::Say::Level;
@@ -22,7 +21,7 @@ Level level_of(supervisor::Say::Level level) {
 }  // namespace
 
 void Node::drive(Inbox& inbox, bool gossiped) {
-  failed_ = failed_ || etcd_.identity_is_gone();
+  failed_ = failed_ || performers_.identity_is_gone();
   if (failed_)
     return;
   const TimePoint now = context_.now().boot;
@@ -35,8 +34,9 @@ void Node::drive(Inbox& inbox, bool gossiped) {
       handle(inbox.front());
     if (!failed_ && agent_->next_deadline() <= context_.now().boot)
       handle(supervisor::Tick{});
-    if (!std::exchange(sent_, false))
+    if (!sent_)
       break;
+    sent_ = false;
     // ZeroMQ signals new messages only once, and sending can use up that signal; so check for
     // messages again.
     drive_transport();
@@ -59,6 +59,41 @@ void Node::handle(const supervisor::Input& input) {
     std::visit([this](const auto& a) { perform(a); }, action);
     if (failed_)
       return;
+  }
+}
+
+void Node::each_second() {
+  context_.later(seconds(1), [this] { each_second(); });
+  probes_->look();
+  performers_.tick();
+  const supervisor::NodeStatus status = snapshot();
+  for (const auto& output : outputs_)
+    output->review(status);
+  tell_waits(status);
+}
+
+// Only a primary that has other nodes asks them to hold new transactions.
+void Node::prepare_stop(const std::function<void()>& done) {
+  const supervisor::ClusterView& view = agent_->view();
+  const auto* own = view.part_of<supervisor::RouteReport>(view.self());
+  const bool is_primary = own != nullptr && own->state == ServerState::kPrimary;
+  if (!is_primary || view.parts<supervisor::RouteReport>().size() < 2)
+    return done();
+  performers_.before_primary_stops(done);
+}
+
+void Node::take(const gossip::Bulletin& bulletin) {
+  if (list_watch_ && list_watch_->take(bulletin))
+    return;
+  if (auto heard = report_in(bulletin))
+    context_.feed(std::move(*heard));
+}
+
+void Node::perform(const supervisor::SendReport& send) {
+  gossip::Bulletin bulletin = bulletin_of(parts_.identity->id(), send.cluster, send.part);
+  for (const supervisor::SendReport::Reader& reader : send.readers) {
+    bulletin.grace_ms = static_cast<std::uint32_t>(to_ms(reader.grace));
+    perform(supervisor::Send{reader.endpoint, bulletin});
   }
 }
 
@@ -95,29 +130,9 @@ void Node::perform(const supervisor::Persist& persist) {
   failed_ = true;
 }
 
-void Node::perform(const supervisor::WriteHosts& hosts) {
-  hosts_ = hosts;
-  write_hosts_file();
-}
-
-void Node::write_hosts_file() {
-  const auto written = write_hosts(context_.settings, hosts_);
-  hosts_trouble_.set(written ? "" : written.error());
-  if (written || retries_hosts_)
-    return;
-  retries_hosts_ = true;
-  context_.later(kWriteHostsAgain, [this] {
-    retries_hosts_ = false;
-    write_hosts_file();
-  });
-}
-
-void Node::perform(const supervisor::EndWalReceiver& end) {
-  // Without the new address in /etc/hosts, PostgreSQL would connect to the old primary again.
-  write_hosts_file();  // another program may have changed the file
-  if (!hosts_trouble_.sentence().empty())
-    return context_.feed(supervisor::WalReceiverEnded{hosts_trouble_.sentence()});
-  wal_receiver_.end(end.primary);
+void Node::perform(const supervisor::GiveFirstAid& aid) {
+  performers_.perform(aid);
+  probes_->forget_errors();
 }
 
 void Node::perform(const supervisor::TakeName& take) {

@@ -9,10 +9,12 @@
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/config/mounts.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/postgres/upgrade/formats.hpp"
-#include "supervisor/daemon/postgres/upgrade/majors.hpp"
+#include "supervisor/daemon/os/volume/majors.hpp"
+#include "supervisor/daemon/os/volume/reserve.hpp"
+#include "supervisor/daemon/os/volume/upgrade_files.hpp"
 #include "supervisor/daemon/runtime/kept_name.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
+#include "supervisor/daemon/runtime/own_variables.hpp"
 
 namespace fluxpg::daemon {
 
@@ -56,26 +58,11 @@ Expected<std::unique_ptr<Node>, std::string> Node::open(const Context& context,
 
 Node::Node(const Context& context, ProcessControl& control, Parts parts)
     : context_(context),
+      control_(control),
       parts_(std::move(parts)),
       self_{host_name(parts_.identity->id()),
             kept_name(context.settings, parts_.state, parts_.identity->id(), parts_.address),
-            parts_.address, parts_.listen},
-      etcd_(context, control, self_),
-      patroni_(context, control, self_),
-      haproxy_(context, control, self_, haproxy_socket(context)),
-      probes_(context, control, self_.listen),
-      wal_receiver_(context),
-      services_(
-          context, control, self_,
-          {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
-           [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
-             perform(supervisor::Send{to, bulletin});
-           },
-           parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
-           [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
-           [this]() -> const supervisor::health::ClusterView& { return agent_->vitals(); },
-           [this](const supervisor::NodeStatus& status) { tell_waits(status); }}),
-      hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
+            parts_.address, parts_.listen} {}
 
 std::string Node::open_all() {
   const Now now = context_.now();
@@ -104,11 +91,8 @@ std::string Node::open_all() {
       [this](gossip::Route route, gossip::Message message) {
         if (const auto* question = std::get_if<gossip::StatusLine>(&message))
           return answer(route, *question);
-        if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message)) {
-          if (!list_watch_ || !list_watch_->take(*bulletin))
-            services_.take(*bulletin);
-          return;
-        }
+        if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message))
+          return take(*bulletin);
         context_.feed(supervisor::MessageReceived{route, std::move(message)});
       },
       [this](const Endpoint& endpoint, bool refused) {
@@ -119,12 +103,28 @@ std::string Node::open_all() {
   transport_ = std::move(*transport);
 
   agent_.emplace(agent_config(random_seed()), *parts_.identity, parts_.state, now);
-  parts_.list == nullptr ? open_poll(random_seed()) : open_list();
-  probes_.start();
+  if (parts_.list == nullptr) {
+    open_poll(random_seed());
+  } else {
+    open_list();
+  }
   if (context_.settings.patroni_manage)
-    check_postgres_settings(context_);
-  services_.start();
+    context_.feed(own_variables(context_.settings, parts_.keys));
+  probes_.emplace(context_, control_, self_, agent_->view(), disk_);
+  open_outputs();
+  context_.later({}, [this] { each_second(); });
   return "";
+}
+
+void Node::open_outputs() {
+  const OutputContext& around = for_outputs_.emplace(context_, self_, agent_->view(),
+                                                     interventions_, [this] { return snapshot(); });
+  for (MakeOutput* make : {make_events, make_alerts, make_metrics})
+    outputs_.push_back(make(around));
+  if (!context_.settings.patroni_manage)
+    return;
+  for (MakeOutput* make : {make_logs, make_orders})
+    outputs_.push_back(make(around));
 }
 
 supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
@@ -142,6 +142,12 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.strict_commit = s.synchronous == "strict";
   config.automatic_recovery = s.recovery == "automatic";
   config.fast_failover = s.failover == "verdict";
+  config.has_pool = has_pool(s);
+  config.local_reads = s.local_reads;
+  config.replica_max_lag = s.replica_max_lag;
+  config.postgres_volume = postgres_reserve(s).volume;
+  config.etcd_volume = etcd_reserve(s).volume;
+  config.dumps = {dumps_are_wanted(s), s.dumps_every};
   config.sick_after = s.sick_after;
   config.etcd_quota = std::int64_t{s.etcd_quota_mb} << 20;
   config.setup = setup_steps(s);
@@ -218,10 +224,9 @@ void Node::open_list() {
               perform(supervisor::Send{to, call});
             },
             [this](const Endpoint& peer) { return transport_->contact(peer); }});
-  const auto status = [this] { return agent_->snapshot(context_.now()); };
   list_watch_.emplace(
       context_, list,
-      ListWatch::Host{parts_.identity->id(), self_.address, status, parts_.restart});
+      ListWatch::Host{parts_.identity->id(), self_.address, agent_->view(), parts_.restart});
   list.lookup().report_to(
       [this](const discovery::Answer& answer) {
         context_.feed(supervisor::ListingAnswered{answer});

@@ -2,9 +2,9 @@
 // gossip.
 #include "base/text.hpp"
 #include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/output/report/text.hpp"
+#include "supervisor/daemon/output/status/status_answers.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
-#include "supervisor/daemon/status/status_answers.hpp"
 
 namespace fluxpg::daemon {
 
@@ -36,15 +36,21 @@ void Node::tell_waits(const supervisor::NodeStatus& status) {
     context_.log.write(Level::kInfo, "The cluster is healthy.");
 }
 
-supervisor::NodeStatus Node::snapshot() const {
-  return completed(services_.status());
+std::optional<StatusReply> Node::ask_outputs(const StatusRequest& request) {
+  for (const auto& output : outputs_) {
+    if (auto reply = output->answer(request))
+      return reply;
+  }
+  return std::nullopt;
 }
 
-supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
+supervisor::NodeStatus Node::snapshot() const {
+  supervisor::NodeStatus snapshot = agent_->snapshot(context_.now());
   const std::string& self = self_.name;
-  probes_.describe(snapshot);
-  snapshot.add({"hosts-file", self, hosts_trouble_.sentence()});
-  snapshot.add({"proxy-fails", self, haproxy_.trouble()});
+  probes_->describe(snapshot);
+  performers_.describe(snapshot);
+  for (const auto& output : outputs_)
+    output->describe(snapshot);
   snapshot.add({"weak-secret", "", weak_secret_});
   app_watch_.describe(snapshot);
   if (!volume_flaw_.empty())
@@ -53,18 +59,7 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
                       ", because " + volume_flaw_});
   if (list_watch_)
     list_watch_->describe(snapshot);
-  const std::string etcd_volume =
-      context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
-  for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
-    if (auto volume = volume_of(directory))
-      snapshot.volumes.push_back(std::move(*volume));
-  }
-  const supervisor::health::Report* own = agent_->vitals().report_of(snapshot.self);
-  const std::string low = disk_problem(snapshot.volumes);
-  snapshot.add({"disk-low", self,
-                low.empty() || own == nullptr || own->fills.empty()
-                    ? low
-                    : low + ". It holds " + own->fills});
+
   const net::Counters& c = transport_->counters();
   auto& counters = snapshot.counters;
   counters["gossip_sent"] = c.sent;

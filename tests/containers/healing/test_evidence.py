@@ -13,7 +13,7 @@ from waiting import wait_until
 
 STARTED = "SELECT pg_postmaster_start_time()"
 APP = {"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "password-of-the-app", "POSTGRES_DB": "appdb"}
-JUDGES = ("supervisor/daemon/health/symptom.cpp", "database/patroni/fluxpg_patroni/last_settings.py")
+JUDGES = ("supervisor/daemon/probes/diagnosis/symptom.cpp", "database/patroni/fluxpg_patroni/last_settings.py")
 # Some rules need two of the phrases in one message.
 SENTENCES = ["new timeline 9 forked off", 'index "pg_class_oid_index" contains unexpected zero page', "walreceiver", "startup recovering 1",
              "could not receive data from WAL stream: ERROR:  requested WAL segment 000000010000000000000001 has already been removed",

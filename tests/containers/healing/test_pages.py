@@ -109,7 +109,7 @@ def test_maps_and_indexes_are_mended_in_place(make_cluster):
         damage(node, index, block)
         wait_until(f"{index} is rebuilt", lambda: primary.sql("SELECT pg_relation_filenode(%s)", [index]) != old)
     for node, maps in ((primary, 2), (b, 1)):
-        wait_until(f"{node} clears its maps", lambda: node.log().count("It is cleared") == maps)
+        wait_until(f"{node} clears its maps", lambda: node.log().count("are cleared") == maps)
     assert cluster.wait_healthy() is primary and not any(map(was_set_aside, cluster.nodes))
     for node in cluster.nodes:
         assert node.sql("SET enable_seqscan = off; SELECT count(*) FROM t WHERE n > 0") == 20000

@@ -1,4 +1,4 @@
-"""fluxpgd knows a damaged control file by the words of pg_controldata: see supervisor/daemon/health/data_directory.cpp."""
+"""fluxpgd knows a damaged control file by the words of pg_controldata: see supervisor/daemon/probes/diagnosis/data_directory.cpp."""
 import pytest
 
 from waiting import run

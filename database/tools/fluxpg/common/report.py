@@ -1,4 +1,4 @@
-"""How a tool tells fluxpgd what `status`, the metrics and the page show. supervisor/daemon/os/tool_report.cpp reads it."""
+"""How a tool tells fluxpgd what `status`, the metrics and the page show. supervisor/daemon/clients/tool_report.cpp reads it."""
 import contextlib
 import json
 from collections.abc import Mapping, Sequence

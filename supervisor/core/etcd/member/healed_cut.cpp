@@ -26,8 +26,10 @@ bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effec
     forget_outage();
     return false;
   }
-  if (leaderless_since_ == kNever)
-    leaderless_since_ = now.boot, ask_at_ = now.boot + kTimeToElect;
+  if (leaderless_since_ == kNever) {
+    leaderless_since_ = now.boot;
+    ask_at_ = now.boot + kTimeToElect;
+  }
   const bool asks = now.boot >= ask_at_;
   if (asks)
     ask_at_ = now.boot + kAskVotersEvery;

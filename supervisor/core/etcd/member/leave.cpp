@@ -39,23 +39,10 @@ std::vector<MemberId> who_could_lead(const Observation& observed, MemberId own) 
   return able;
 }
 
-// An older release does not count the consent of one of two voters.
-bool too_few(const Observation& observed) {
-  if (!observed.view.has_list())
-    return false;
-  const std::vector<MemberId> voters = observed.view.electorate().voters;
-  const auto is_older = [&observed](MemberId voter) {
-    const gossip::MemberView* other = observed.heard(observed.node_of(voter));
-    return other != nullptr && !other->info.roles;
-  };
-  return voters.size() < 2 || (voters.size() == 2 && std::ranges::any_of(voters, is_older));
-}
+constexpr const char* kOnlyVoter = "this node is the only voter: add a node first";
 
-std::string too_few_text(const Observation& observed) {
-  if (observed.view.electorate().voters.size() < 2)
-    return "this node is the only voter: add a node first";
-  return "the cluster has only 2 voters, and the other one runs an older release: update it, or "
-         "add a node first";
+bool is_only_voter(const Observation& observed, const etcd::Member* seat) {
+  return seat != nullptr && !seat->learner && observed.view.electorate().voters.size() < 2;
 }
 
 // Why no member could be removed now. Empty: one could.
@@ -104,8 +91,8 @@ void Leave::begin(const Now& now, const Observation& observed, Effects& out) {
   if (!observed.state.cluster() && !observed.view.has_list())
     return refuse("there is no cluster yet that it could leave", observed.state, out);
   const etcd::Member* seat = seat_of(observed);
-  if (seat != nullptr && !seat->learner && too_few(observed))
-    return refuse(too_few_text(observed), observed.state, out);
+  if (is_only_voter(observed, seat))
+    return refuse(kOnlyVoter, observed.state, out);
   out.warn("an operator says that this node leaves the cluster for good");
   enter(now, Stage::kHandsOver, observed.state, out);
 }
@@ -192,8 +179,8 @@ void Leave::tick(const Now& now, const Observation& observed, const LeaveAnswer&
                         observed.view.list().header.cluster == observed.state.cluster());
   if (observed.state.consents() && current && seat == nullptr)
     return enter(now, Stage::kLeft, observed.state, out);
-  if (current && seat != nullptr && !seat->learner && too_few(observed))
-    return refuse(too_few_text(observed), observed.state, out);
+  if (current && is_only_voter(observed, seat))
+    return refuse(kOnlyVoter, observed.state, out);
   waits_for_ = obstacle(now, observed, seat);
   if (observed.state.consents()) {
     if (observed.postgres.role == PostgresRole::kPrimary)

@@ -77,7 +77,6 @@ struct PlanInput {
   bool paused = false;                     // an operator has paused evictions or Patroni
   // The variable NODES is the list, in place of the Flux API. So an operator starts the nodes.
   bool from_nodes = false;
-  bool has_older_release = false;  // a live node knows nothing of standings
 };
 
 // A member whose etcd answers still counts for the quorum, even if gossip does not reach its

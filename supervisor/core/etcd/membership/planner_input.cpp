@@ -166,9 +166,6 @@ PlanInput gather(const Now& now, const Observation& observed, const LearnerProgr
   std::erase_if(input.newcomers, [](const NewcomerFacts& newcomer) {
     return newcomer.standing >= Standing::kUnreachable;
   });
-  input.has_older_release = std::ranges::any_of(observed.gossip.members(), [](const auto& other) {
-    return !other.second.info.roles && !gossip::is_gone(other.second.state);
-  });
   input.from_nodes = observed.config.listing.from_nodes;
   input.instances = observed.instances;
   input.unreplaced_evictions = unreplaced_evictions(observed.view.history());

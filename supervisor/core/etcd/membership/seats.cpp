@@ -70,8 +70,6 @@ std::optional<cause::StepsDown::Why> reason_to_step_down(const MemberFacts& vote
 // A step-down is never urgent. So it waits until all voters are there, and the rest can do without
 // this one.
 std::optional<Wait> obstacle_to_step_down(const MemberFacts& voter, const PlanInput& input) {
-  if (input.has_older_release)
-    return wait_for::UpdateOfAllNodes{};
   if (input.paused)
     return wait_for::EndOfPause{};
   if (voter.is_primary)
@@ -120,13 +118,12 @@ bool has_seat_for(Standing standing, bool has_database, const PlanInput& input,
     return standing == Standing::kEligible || voters > 1 || candidates_for_seats(input) > 1;
   // The successor of a surplus voter gets its vote first, so that the cluster survives a failure in
   // between. So does that of the only voter, whose seat cannot be freed first.
-  const bool could_step_down = !input.paused && !input.has_older_release;
   const bool has_surplus_voter =
       std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
   const bool only_voter_is_unreachable =
       voters == 1 && input.voters.front().standing == Standing::kUnreachable;
   const bool is_full = input.instances != 0 && voters == wanted;
-  return is_full && (has_surplus_voter || only_voter_is_unreachable) && could_step_down &&
+  return is_full && (has_surplus_voter || only_voter_is_unreachable) && !input.paused &&
          can_succeed(standing, has_database);
 }
 

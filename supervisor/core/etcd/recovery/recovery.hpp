@@ -39,10 +39,12 @@ class Recovery {
     return restore_.committed(reply, out);
   }
   bool take(SurvivorStatus, const EtcdReply& reply, Effects&) {
-    return survivors_.handle(reply.result), false;
+    survivors_.handle(reply.result);
+    return false;
   }
   bool take(LookupRead read, const EtcdReply& reply, Effects&) {
-    return rejoin_.handle(reply.observed, read, reply.result), false;
+    rejoin_.handle(reply.observed, read, reply.result);
+    return false;
   }
 
   // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has,

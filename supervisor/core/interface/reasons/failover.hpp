@@ -28,7 +28,6 @@ struct FailoverObstacle {
     kPatroniIsPaused,
     kEvictionsArePaused,
     kNoSynchronousStandby,
-    kOlderRelease,
     kNamesAreNotUsed,
     kSickInARow,  // only keeps a sick primary
   };

@@ -151,7 +151,6 @@ struct Cosigners {
   std::size_t living = 0;
 };
 struct Consent {};
-struct UpdateOfAllNodes {};
 struct AnotherPrimary {};
 struct OtherVoter {
   std::string name;
@@ -189,10 +188,10 @@ using Wait =
     std::variant<wait_for::EndOfPlannedStop, wait_for::SilenceOfUnlisted, wait_for::SilenceOfListed,
                  wait_for::EndOfGrace, wait_for::UnlistingOrReplacement, wait_for::AnotherBallot,
                  wait_for::EndOfPause, wait_for::Budget, wait_for::Cosigners, wait_for::Consent,
-                 wait_for::UpdateOfAllNodes, wait_for::AnotherPrimary, wait_for::OtherVoter,
-                 wait_for::DatabaseOn, wait_for::SilenceOfLearner, wait_for::NumberOfNodes,
-                 wait_for::BetterStanding, wait_for::EmptySeat, wait_for::CatchingUp,
-                 wait_for::EmptyDisk, wait_for::Listing, wait_for::NoDeadVoter>;
+                 wait_for::AnotherPrimary, wait_for::OtherVoter, wait_for::DatabaseOn,
+                 wait_for::SilenceOfLearner, wait_for::NumberOfNodes, wait_for::BetterStanding,
+                 wait_for::EmptySeat, wait_for::CatchingUp, wait_for::EmptyDisk, wait_for::Listing,
+                 wait_for::NoDeadVoter>;
 
 inline record::Rule rule_of(const Cause& cause) {
   return std::visit([](const auto& each) { return each.kRule; }, cause);

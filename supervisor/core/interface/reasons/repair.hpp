@@ -1,4 +1,4 @@
-// Why a rung of the repair ladder is due, and what it waits for.
+// Why a rung of the repair ladder is due.
 // supervisor/core/report/repair.cpp has the sentences.
 #pragma once
 
@@ -18,11 +18,5 @@ struct Standstill {
   ReplicaSeen comparison;  // of its WAL with the primary's
 };
 using RungCause = std::variant<LastingDamage, Standstill>;
-
-struct NoComparison {};
-struct PrimaryDoesNotServe {
-  std::string error;
-};
-using RungWait = std::variant<NoComparison, PrimaryDoesNotServe>;
 
 }  // namespace fluxpg::supervisor

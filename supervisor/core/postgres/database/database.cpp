@@ -14,8 +14,10 @@ bool Database::may_run_patroni(const Observation& observed, Effects& out) {
   if (!observed.host_known)
     return true;
   const std::string name = next_name(observed, cluster());
-  if (!name.empty() && !std::exchange(takes_name_, true))
+  if (!name.empty() && !takes_name_) {
+    takes_name_ = true;
     out.push(TakeName{name});
+  }
   if (observed.host.patroni.is_up())
     return name.empty();
   // Its start would name this older copy as the database, and so end the restore.

@@ -44,6 +44,9 @@ class Database {
     of_cluster_.failover.note_streaming(streams);
     resignation_.tick(now, observed, streams, out);
   }
+  void note_route(const Now& now, LeaderWatch watch) {
+    of_cluster_.failover.note_route(now, watch);
+  }
   void hold_patroni(bool is_held) { patroni_is_held_ = is_held; }
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
   TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }

@@ -112,8 +112,9 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
       !observed.view.patroni_initialized() || now.boot < next_)
     return;
   // A read from before the last write would begin the same step again.
-  if (std::exchange(asking_, true))
+  if (asking_)
     return;
+  asking_ = true;
   pauses_ = now.boot < pause_ends_;
   next_ = now.boot + kEvery;
   out.ask(Step::kRead, observed.view.voter(),
@@ -202,8 +203,9 @@ bool DatabaseSetup::lacks_correction() const {
 }
 
 void DatabaseSetup::run(Effects& out) {
-  if (progress_.running.empty() || std::exchange(started_, true))
+  if (progress_.running.empty() || started_)
     return;
+  started_ = true;
   out.info("the first set-up of the database: " + progress_.running);
   out.push(RunSetupStep{progress_.running});
 }
@@ -269,8 +271,6 @@ std::string DatabaseSetup::problem(const Observation& observed) const {
     return "the first set-up of the database is done, but clients could not be admitted: " +
            admit_error_ + ". It is tried again within 30 s";
   }
-  if (progress_.running == progress_.failed && !is_repeatable(*steps_, progress_.failed))
-    return "";  // an earlier release runs the corrected file
   const std::string what = "the first set-up of the database stopped at " + progress_.failed +
                            ": " + progress_.error + (is_closed_ ? ". Clients stay out" : "");
   if (is_repeatable(*steps_, progress_.failed))

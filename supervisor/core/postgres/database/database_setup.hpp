@@ -32,6 +32,10 @@ class DatabaseSetup {
   void handle(const Now& now, const SetupStepEnded& ended);
   void handle(const SetupSeen& seen);
 
+  // False: there is a problem() or it is unfinished().
+  bool is_over() const {
+    return !is_closed_ && (!has_read_ || progress_.finished || steps_->empty());
+  }
   // Why the setup has stopped. Empty: it has not.
   std::string problem(const Observation& observed) const;
   // Says that the set-up is under way. Empty: it is done, or has stopped.

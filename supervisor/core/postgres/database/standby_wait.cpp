@@ -58,7 +58,8 @@ void StandbyWait::tick(const Now& now, const Observation& observed,
                        const record::PatroniCluster& cluster) {
   alone_under_ = 0;
   awaited_.clear();
-  if (std::exchange(revision_, cluster.sync_revision) != cluster.sync_revision)
+  const auto revision_before = std::exchange(revision_, cluster.sync_revision);
+  if (revision_before != cluster.sync_revision)
     waits_ = {};
   const auto primary = cluster.members.find(cluster.primary);
   waits_.set(primary != cluster.members.end() && primary->second.waits_for_standby, now.boot);

@@ -35,6 +35,14 @@ void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
   hosts_.tick(observed, ready(), fenced_, departures_.nodes(), out);
 }
 
+void Failover::note_route(const Now& now, LeaderWatch watch) {
+  if (watch > leader_watch_) {
+    read_at_ = now.boot;
+    hurry_until_ = now.boot + kHurryLasts;
+  }
+  leader_watch_ = watch;
+}
+
 void Failover::look(const Now& now, const Observation& observed, Effects& out) {
   const bool doubted = doubts();
   judge(now, observed, out);
@@ -112,8 +120,8 @@ bool Failover::can_be_fenced() const {
   return is_named && keys_.all_use_names();
 }
 
-// The argument at the top of failover.hpp needs a primary that cannot commit alone, fences that
-// hold, and today's rules of the election. An operator can also forbid the fast way.
+// The argument at the top of failover.hpp needs a primary that cannot commit alone, and fences
+// that hold. An operator can also forbid the fast way.
 std::optional<FailoverObstacle> Failover::obstacle(const Observation& observed) const {
   using Kind = FailoverObstacle::Kind;
   const record::PatroniCluster& cluster = keys_.cluster();
@@ -131,8 +139,6 @@ std::optional<FailoverObstacle> Failover::obstacle(const Observation& observed) 
     return FailoverObstacle{Kind::kEvictionsArePaused};
   if (cluster.sync_primary != cluster.primary || cluster.standbys.empty())
     return FailoverObstacle{Kind::kNoSynchronousStandby};
-  if (keys_.has_older_patroni())
-    return FailoverObstacle{Kind::kOlderRelease};
   if (!can_be_fenced())
     return FailoverObstacle{Kind::kNamesAreNotUsed};
   return std::nullopt;
@@ -168,12 +174,16 @@ void Failover::read(const Now& now, const Observation& observed, Step step, Effe
 
 Duration Failover::pause_between_reads(const Now& now) const {
   const bool elects = primary().empty() && !keys_.cluster().sync.empty();
-  if (now.boot < hurry_until_ &&
-      (phase::is_attempt(phase_) || (elects && stopwatch_.awaits_result(now.boot))))
+  const bool hurries = now.boot < hurry_until_;
+  const bool awaits_leader =
+      (elects && stopwatch_.awaits_result(now.boot)) || leader_watch_ == LeaderWatch::kOutdated;
+  if (hurries && (phase::is_attempt(phase_) || awaits_leader))
     return kHurried;
-  if (!ready() || doubts())
+  const bool clients_wait = leader_watch_ != LeaderWatch::kCalm;
+  if (!ready() || doubts() || (hurries && clients_wait))
     return kUrgent;
-  return elects || !fenced_.empty() || stopwatch_.awaits_result(now.boot) ? kAlert : kCalm;
+  return elects || clients_wait || !fenced_.empty() || stopwatch_.awaits_result(now.boot) ? kAlert
+                                                                                          : kCalm;
 }
 
 void Failover::ask(const Observation& observed, Step step, etcd::Call call, Effects& out) {
@@ -212,7 +222,7 @@ void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeRes
   if (may_be_stale_ && keys_.is_outdated(range))
     return;
   if (step == Step::kCluster) {
-    const bool other_leader = keys_.take_cluster(reply.now, app, range);
+    const bool other_leader = keys_.take_cluster(app, range);
     if (other_leader && phase::is_attempt(phase_))
       phase_ = phase::end_attempt(phase_);
     if (other_leader)

@@ -44,6 +44,8 @@ class Failover {
   bool handle(const Now& now, const PrimarySick& sick) { return watch_.handle(now, sick); }
   // Call it before tick(). `streams`: PostgreSQL on this node receives WAL.
   void note_streaming(bool streams) { streams_ = streams; }
+  // Call it before tick(), with what the clients' route needs of the leader key.
+  void note_route(const Now& now, LeaderWatch watch);
   void clean_up(const Now& now, const Observation& observed, bool is_remover, Effects& out) {
     departures_.tick(now, observed, keys_, is_remover, out);
   }
@@ -109,6 +111,7 @@ class Failover {
   HostsFile hosts_;
   Departures departures_;
   bool streams_ = false;
+  LeaderWatch leader_watch_ = LeaderWatch::kCalm;
   std::optional<Step> asked_;  // the one open request to etcd
   bool may_be_stale_ = false;  // the last read asked no majority
   TimePoint read_at_{};        // the next read of the keys

@@ -4,32 +4,20 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "supervisor/core/observation/patroni_keys.hpp"
 
 namespace fluxpg::supervisor {
 
 constexpr auto kModRevision = etcd::Compare::What::kModRevision;
 
-namespace {
-// A Patroni that stalls in a race loses its member key before that.
-constexpr Duration kRaceLasts = seconds(30);
-}  // namespace
-
 bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const {
   return range.header.revision < revision_;
 }
 
-bool FailoverKeys::take_cluster(const Now& now, const std::string& app,
-                                const etcd::RangeResult& range) {
-  const std::int64_t before = std::exchange(cluster_, {}).leader_revision;
-  const std::size_t prefix = record::patroni_prefix(app).size();
-  for (const etcd::KeyValue& kv : range.kvs)
-    cluster_.take(std::string_view(kv.key).substr(prefix), kv.value, kv.mod_revision);
+bool FailoverKeys::take_cluster(const std::string& app, const etcd::RangeResult& range) {
+  const std::int64_t before = cluster_.leader_revision;
+  cluster_ = patroni_keys_in(app, range);
   revision_ = range.header.revision;
-  if (older_patroni_at_ && now.boot - *older_patroni_at_ >= kRaceLasts)
-    older_patroni_at_.reset();
-  if (std::ranges::any_of(cluster_.members,
-                          [](const auto& member) { return !member.second.knows_absent; }))
-    older_patroni_at_ = now.boot;
   return cluster_.leader_revision != before;
 }
 
@@ -65,10 +53,6 @@ bool FailoverKeys::enough_have_promised() const {
   // The majority is not needed for safety. It keeps one standby with a bad link from replacing the
   // primary.
   return promised > cluster_.quorum && promised > missing;
-}
-
-bool FailoverKeys::has_older_patroni() const {
-  return older_patroni_at_.has_value();
 }
 
 bool FailoverKeys::all_use_names() const {

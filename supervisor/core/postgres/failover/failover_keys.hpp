@@ -17,7 +17,7 @@ class FailoverKeys {
   // True if this answer is of an etcd that lags behind an earlier one.
   bool is_outdated(const etcd::RangeResult& range) const;
   // True if the leader key has changed.
-  bool take_cluster(const Now& now, const std::string& app, const etcd::RangeResult& range);
+  bool take_cluster(const std::string& app, const etcd::RangeResult& range);
   void take_promises(const std::string& app, const etcd::RangeResult& range);
 
   // Empty before the first reading.
@@ -30,8 +30,6 @@ class FailoverKeys {
   // True if the other standbys can confirm no commit by themselves, and the election does not need
   // them.
   bool enough_have_promised() const;
-  // True if a Patroni without the present election rules is a member, or was one lately.
-  bool has_older_patroni() const;
   // True once every node has written the names of the nodes into /etc/hosts.
   bool all_use_names() const;
   std::vector<std::string> names() const;  // of the nodes that have a key for promises
@@ -59,7 +57,6 @@ class FailoverKeys {
 
   record::PatroniCluster cluster_;
   std::int64_t revision_ = 0;
-  std::optional<TimePoint> older_patroni_at_;
   std::map<std::string, Written> promises_;  // key: name of the standby
 };
 

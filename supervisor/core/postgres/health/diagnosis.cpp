@@ -7,11 +7,12 @@ namespace fluxpg::supervisor::health {
 
 namespace {
 
-constexpr Duration kReplySlack = milliseconds(1500);
 // A working WAL sender ends this soon after wal_sender_timeout.
 constexpr Duration kSenderEnds = seconds(2);
-// With so many sessions that compute for each core, a statement takes ten times as long as usual.
-constexpr double kBusyPerCore = 10;
+// A replay that tries the same record again and again sleeps in between, so it never works for so
+// long at a stretch.
+constexpr Duration kReplayIsAtWork = seconds(10);
+constexpr Duration kLongestRecord = minutes(60);  // after that, it probably spins or hangs
 
 // Whether another primary would help.
 enum class Cure : std::uint8_t {
@@ -116,44 +117,34 @@ void examine_commits(const Findings& f, TimePoint now, Duration patience, Sympto
     out.push_back({"its standbys lag, so each commit waits for over 5 s"});
 }
 
+void add_stopped_process(const Findings& f, Report& out) {
+  if (!f.stopped_proxy.empty())
+    out.stopped = "program " + f.stopped_proxy;
+  for (const auto& [process, kind] : f.stopped) {
+    const bool matters_more = out.only_session_stopped && kind != kSessionProcess;
+    if (!out.stopped.empty() && !matters_more)
+      continue;
+    out.stopped = kind + " process " + std::to_string(process);
+    out.only_session_stopped = kind == kSessionProcess;
+  }
+}
+
+void add_progress(const Findings& f, TimePoint now, Report& out) {
+  const bool down = f.login == Login::kDown;
+  out.work = f.progress.work;
+  out.marks = f.progress.marks;
+  out.done_mb = f.progress.done_bytes >> 20;
+  out.total_mb = (down ? f.progress.total_bytes : f.sample.clone_bytes) >> 20;
+  // One record can take minutes to arrive, or to be replayed. The position of the replay stays
+  // meanwhile.
+  if (!down && f.sample.replay_awaits_wal)
+    out.marks["received"] = f.sample.flushed;
+  const Duration at_work = f.replay_works.length(now);
+  if (at_work >= kReplayIsAtWork && at_work < kLongestRecord)
+    out.marks["replay"] = static_cast<std::uint64_t>(to_ms(at_work));
+}
+
 }  // namespace
-
-Login login_from(const std::string& sql_state) {
-  if (sql_state == "53300")
-    return Login::kCrowded;
-  if (sql_state.empty() || sql_state.starts_with("57P"))
-    return Login::kDown;
-  return sql_state.starts_with("58") || sql_state.starts_with("XX") ? Login::kDamaged
-                                                                    : Login::kDenied;
-}
-
-void Findings::take(TimePoint now, Sample next) {
-  // A condition that two distant samples show may have ended between them.
-  if (now - sampled_at > kTooLong)
-    wal_stalls = unconfirmed = crowded = overloaded = {};
-  std::map<int, TimePoint> replied;
-  for (const auto& [pid, reply] : next.replies)
-    replied[pid] = sample.replies[pid] == reply ? replied_at[pid] : now;
-  replied_at = std::move(replied);
-  if (next.flushed != sample.flushed)
-    flushed_at = now, wal_stalls = {};
-  if (next.unconfirmed != sample.unconfirmed)
-    unconfirmed = {};
-  wal_stalls.set(next.waits_for_wal, now);
-  unconfirmed.set(!next.unconfirmed.empty(), now);
-  crowded.set(next.crowded, now);
-  overloaded.set(static_cast<double>(next.computing) >= kBusyPerCore * std::max(cores, 1.0), now);
-  primary = next.timeline != 0;
-  sample = std::move(next);
-  sampled_at = now;
-}
-
-bool Findings::hears_no_standby() const {
-  const auto is_silent = [this](const auto& sender) {
-    return sampled_at - sender.second > sample.replies_every + kReplySlack / 3;
-  };
-  return primary && sample.needed > 0 && std::ranges::all_of(replied_at, is_silent);
-}
 
 Diagnosis diagnose(const Findings& f, TimePoint now, Duration patience) {
   Symptoms symptoms;
@@ -209,6 +200,11 @@ Report report_of(Findings& f, TimePoint now, Duration patience) {
   out.received = down && !out.primary ? 0 : f.sample.flushed;
   out.replayed = down && !out.primary ? 0 : f.sample.replayed;
   out.down = down && f.disk_error.empty() && f.disk_waits.length(now) < kTooLong;
+  out.streams = f.is_sampled && f.sample.streams && !f.has_stopped("walreceiver");
+  out.refused_settings = down ? "" : f.refused_settings;
+  out.ports = f.ports;
+  add_stopped_process(f, out);
+  add_progress(f, now, out);
   return out;
 }
 

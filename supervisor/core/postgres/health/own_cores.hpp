@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "base/condition_timer.hpp"
-#include "supervisor/core/postgres/health/sample.hpp"
+#include "supervisor/core/interface/sample.hpp"
 
 namespace fluxpg::supervisor::health {
 

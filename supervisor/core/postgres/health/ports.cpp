@@ -24,7 +24,8 @@ std::string fault_in(const PortAnswer& answer, bool for_writes, std::uint64_t pr
 }  // namespace
 
 bool PortCheck::is_due(TimePoint now, bool cluster_commits, std::uint64_t primary) {
-  if (std::exchange(primary_, primary) != primary || !cluster_commits)
+  const auto primary_before = std::exchange(primary_, primary);
+  if (primary_before != primary || !cluster_commits)
     next_ = now;
   if (!cluster_commits)
     unserved_ = {};
@@ -48,17 +49,6 @@ std::string PortCheck::fault(TimePoint now) const {
   if (unserved_.length(now) < kPortMayFailFor)
     return "";
   return fault_.empty() ? "leads to no server: no answer in time" : fault_;
-}
-
-void describe_ports(const std::string& name, const Report& report, supervisor::NodeStatus& status) {
-  for (const auto& [port, fault] : report.ports) {
-    if (fault.empty())
-      continue;
-    status.add(
-        {"port-fails", name,
-         std::string("port ").append(port).append(" of ").append(name).append(" ").append(fault),
-         supervisor::Severity::kError, port});
-  }
 }
 
 }  // namespace fluxpg::supervisor::health

@@ -4,8 +4,6 @@
 #include <string>
 
 #include "base/condition_timer.hpp"
-#include "supervisor/core/interface/status.hpp"
-#include "supervisor/core/interface/vitals_report.hpp"
 
 namespace fluxpg::supervisor::health {
 
@@ -44,7 +42,5 @@ class PortCheck {
   ConditionTimer unserved_;  // from the start of the first login that has not succeeded
   std::string fault_;
 };
-
-void describe_ports(const std::string& name, const Report& report, supervisor::NodeStatus& status);
 
 }  // namespace fluxpg::supervisor::health

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "supervisor/core/report/repair.hpp"
+#include "supervisor/core/report/work.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -13,7 +14,7 @@ constexpr Duration kBusyRounds = milliseconds(500);
 constexpr Duration kWaitingRounds = seconds(2);
 // Two loops of Patroni, so that its keys show the result.
 constexpr Duration kWorkRests = seconds(10);
-constexpr Duration kFlightRests = minutes(1);
+constexpr Duration kForcedSwitchoverRests = minutes(1);
 constexpr int kMostRestartAttempts = 3;
 
 bool has_better_standby(const Observation& observed) {
@@ -52,8 +53,10 @@ void Maintenance::take(const Now& now, const WorkOrdered& order) {
 }
 
 void Maintenance::take(const Now& now, const WorkWanted& request) {
-  if (!request.is_over)
-    return void(requests_[request.work] = {now.boot + kWorkIsWantedFor, request.despite_unwell});
+  if (!request.is_over) {
+    requests_[request.work] = {now.boot + kWorkIsWantedFor, request.despite_unwell};
+    return;
+  }
   // While a node restarts, its pending settings do not show.
   const bool is_calm = !(jobs_.contains(Work::kRestart) && jobs_.at(Work::kRestart).begun()) &&
                        now.boot >= rests_until_[Work::kRestart];
@@ -94,9 +97,9 @@ void Maintenance::want_move(const Now& now) {
     job->second.successor = placement_.target();
 }
 
-void Maintenance::end(const Now& now, Work work, const Move& result, Effects& out) {
+void Maintenance::end(const Now& now, Work work, const JobEnd& result, Effects& out) {
   const Job job = std::move(jobs_.extract(work).mapped());
-  const bool done = result.kind == Move::Kind::kDone;
+  const bool done = result.is_done;
   const std::string name = work == Work::kRestart ? "restart" : "switchover";
   const std::string text =
       (done ? "" : "The " + name + (job.begun() ? " did not finish: " : " did not begin: ")) +
@@ -110,37 +113,37 @@ void Maintenance::end(const Now& now, Work work, const Move& result, Effects& ou
     ++restart_attempts_;
   if (work == Work::kLeave && !job.begun())
     leave_.refusal = "this node is PostgreSQL's primary, and no healthy replica could take over";
-  // A flight often fails for the very reason that it has: a full disk also ends this node's etcd
-  // once. So it gets a second attempt soon, unless it has only just rested.
-  const bool tries_again = !done && now.boot >= rests_until_[work] + kFlightRests;
-  if (!done || work == Work::kRestart || flees(work))
-    rests_until_[work] = now.boot + (flees(work) && !tries_again ? kFlightRests : kWorkRests);
+  // A forced switchover often fails for the very reason that it has: a full disk also ends this
+  // node's etcd once. So it gets a second attempt soon, unless it has only just rested.
+  const bool tries_again = !done && now.boot >= rests_until_[work] + kForcedSwitchoverRests;
+  if (!done || work == Work::kRestart || is_forced_switchover(work))
+    rests_until_[work] =
+        now.boot +
+        (is_forced_switchover(work) && !tries_again ? kForcedSwitchoverRests : kWorkRests);
 }
 
 // What holds this work up, as far as that is known without a round.
-std::string Maintenance::standing_obstacle(const Now& now, const Observation& observed,
-                                           Work work) const {
-  if (std::string why = work == Work::kRepair ? repair_.obstacle(now, observed) : ""; !why.empty())
-    return why;
+Obstacle Maintenance::standing_obstacle(const Now& now, const Observation& observed,
+                                        Work work) const {
+  if (Obstacle own = work == Work::kRepair ? repair_.obstacle(now, observed) : std::nullopt)
+    return own;
   if (!observed.view.has_list() || (!observed.view.list_is_current(now) && work != Work::kRepair))
-    return "etcd to answer";
+    return WorkWait{Awaited::kEtcd};
   if (observed.stopping && work != Work::kRepair)
-    return "the end of this node's stop";
+    return WorkWait{Awaited::kEndOfStop};
   if (observed.view.patroni_paused())
-    return "the end of Patroni's pause";
+    return WorkWait{Awaited::kEndOfPatronisPause};
   if (observed.view.paused())
-    return "evictions to be resumed";
-  if (const auto old = observed.too_old(); !old.empty())
-    return "the update of " + old.front()->name;
+    return WorkWait{Awaited::kEndOfEvictionPause};
   if (work == Work::kRestart && !jobs_.at(work).ordered && !jobs_.at(work).only_here &&
       restart_attempts_ >= kMostRestartAttempts)
-    return "`fluxpgctl restart`, because " + std::to_string(kMostRestartAttempts) +
-           " attempts have not helped";
-  return work == Work::kPlacement ? placement_.obstacle(now) : "";
+    return WorkWait{Awaited::kOrderedRestart, "", std::to_string(kMostRestartAttempts)};
+  return work == Work::kPlacement ? placement_.obstacle(now) : std::nullopt;
 }
 
 bool Maintenance::hurries() const {
-  return (has_lock_ && (down_.empty() || !lock_.is_for(Work::kRepair))) ||
+  const bool awaits_clone = absent_node(phase_) && has_lock_for(Work::kRepair);
+  return (has_lock(phase_) && !awaits_clone) ||
          (order_ && order_->state == OrderView::State::kUnderWay);
 }
 
@@ -166,25 +169,25 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   const auto late = std::ranges::find_if(
       jobs_, [&now](const auto& job) { return now.boot > job.second.deadline; });
   if (late != jobs_.end())
-    end(now, late->first, {Move::Kind::kFail, "it waited in vain for " + late->second.waits_for},
-        out);
+    end(now, late->first,
+        {false, "it waited in vain for " + report::awaited(late->second.waits_for)}, out);
 
-  bool has_work = has_lock_ || repair_.old_copy_must_go() || (!knows_lock_ && judge_->has_heard());
-  std::optional<Work> runs;
+  bool has_work =
+      has_lock(phase_) || repair_.old_copy_must_go() ||
+      (lock_phase::is<lock_phase::Starting>(phase_) && judge_->view().measures_database());
+  running_.reset();
   for (auto& [work, job] : jobs_) {
-    const std::string obstacle = job.begun() ? "" : standing_obstacle(now, observed, work);
-    if (!obstacle.empty())
-      job.waits_for = obstacle;
-    has_work = has_work || obstacle.empty();
-    if (work != Work::kRepair && (job.begun() || (has_lock_ && lock_.is_for(work))))
-      runs = work;
+    const Obstacle obstacle = job.begun() ? std::nullopt : standing_obstacle(now, observed, work);
+    if (obstacle)
+      job.waits_for = *obstacle;
+    has_work = has_work || !obstacle;
+    if (work != Work::kRepair && (job.begun() || has_lock_for(work)))
+      running_ = {work};
   }
-  if (std::exchange(announced_, runs) != runs)
-    out.push(AnnounceWork{runs});
-  if (in_round_ || now.boot < next_round_ || (!has_work && !hurries()))
+  if (round_.is_under_way || now.boot < next_round_ || (!has_work && !hurries()))
     return;
   next_round_ = now.boot + (hurries() ? kBusyRounds : kWaitingRounds);
-  round_began_ = now.boot;
+  round_.began = now.boot;
   if (has_work && observed.view.has_list())
     ask(observed, LockStep::kReadLock,
         etcd::Range{record::maintenance_lock_key(observed.config.app)}, out);
@@ -192,8 +195,20 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
 
 LeaveAnswer Maintenance::answer_to_leave() {
   leave_.waits_for =
-      jobs_.contains(Work::kLeave) ? jobs_.at(Work::kLeave).waits_for : "the maintenance lock";
+      report::awaited(jobs_.contains(Work::kLeave) ? jobs_.at(Work::kLeave).waits_for : WorkWait{});
   return std::exchange(leave_, {});
+}
+
+std::optional<std::string> Maintenance::repair_wait() const {
+  if (has_lock_for(Work::kRepair) && absent_node(phase_))
+    return "";
+  if (!jobs_.contains(Work::kRepair))
+    return std::nullopt;
+  return report::awaited(jobs_.at(Work::kRepair).waits_for);
+}
+
+std::optional<std::string> Maintenance::replacement_wait() const {
+  return repair_.only_restarts() ? std::nullopt : repair_wait();
 }
 
 void Maintenance::describe(NodeStatus& out) const {
@@ -202,31 +217,27 @@ void Maintenance::describe(NodeStatus& out) const {
     out.add(remedy_failed(out.self_name, repair_.needs_operator()));
   if (const auto& standstill = repair_.ladder().standstill())
     out.add(standby_stuck(out.self_name, report::trouble_of(*standstill)));
-  const bool repairs = has_lock_ && lock_.is_for(Work::kRepair) && !down_.empty();
-  const auto tell_repair = [&](const std::string& waits_for) {
-    out.doing.push_back(
-        repair_.only_restarts()
-            ? Activity{"restarting this node's frozen PostgreSQL", waits_for}
-            : Activity{activity_of(Work::kRepair), waits_for, {}, Activity::Kind::kRepair});
-  };
-  if (repairs || jobs_.contains(Work::kRepair))
-    tell_repair(repairs ? "" : jobs_.at(Work::kRepair).waits_for);
+  if (const auto wait = replacement_wait()) {
+    out.doing.push_back({activity_of(Work::kRepair), *wait, {}, Activity::Kind::kRepair});
+  } else if (const auto restart_wait = repair_wait()) {
+    out.doing.push_back({"restarting this node's frozen PostgreSQL", *restart_wait});
+  }
   for (const auto& [work, job] : jobs_) {
     const auto kind =
         work == Work::kRestart && job.begun() ? Activity::Kind::kRestart : Activity::Kind::kOther;
     if (work != Work::kRepair && work != Work::kPlacement)
-      out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
+      out.doing.push_back({activity_of(work), report::awaited(job.waits_for), {}, kind});
     if (job.ordered)
-      out.order->text = "Waiting for " + job.waits_for + ".";
+      out.order->text = "Waiting for " + report::awaited(job.waits_for) + ".";
   }
   // A move shows until the old primary is back, so that the journal, which looks once a second,
   // cannot miss it.
   const auto move = jobs_.find(Work::kPlacement);
-  if (has_lock_ && lock_.is_for(Work::kPlacement) && !down_.empty() && !move_reason_.empty()) {
+  if (has_lock_for(Work::kPlacement) && absent_node(phase_) && !move_reason_.empty()) {
     out.doing.push_back({move_reason_, "", {}, Activity::Kind::kMove, "", move_reason_});
   } else if (move != jobs_.end()) {
     out.doing.push_back({activity_of(Work::kPlacement) + (" to " + move->second.successor),
-                         move->second.waits_for});
+                         report::awaited(move->second.waits_for)});
   }
   placement_.describe(out);
 }

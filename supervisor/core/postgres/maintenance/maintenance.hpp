@@ -12,10 +12,18 @@
 #include "supervisor/core/postgres/health/judge.hpp"
 #include "supervisor/core/postgres/maintenance/maintenance_lock.hpp"
 #include "supervisor/core/postgres/maintenance/moves.hpp"
+#include "supervisor/core/postgres/maintenance/phase.hpp"
 #include "supervisor/core/postgres/maintenance/placement.hpp"
 #include "supervisor/core/postgres/repair/repair.hpp"
 
 namespace fluxpg::supervisor {
+
+// Changed settings need a restart, or this node is next to change its secret.
+struct WorkWanted {
+  Work work = Work::kRestart;
+  bool despite_unwell = false;  // the nodes that do not work may need this very change
+  bool is_over = false;         // nothing is wanted any more, so the attempts so far have helped
+};
 
 class Maintenance {
  public:
@@ -31,12 +39,10 @@ class Maintenance {
   void take(LockStep step, const EtcdReply& reply, Effects& out);
   // `leaves`: Leave asks whether this node's PostgreSQL may stop.
   void tick(const Now& now, const Observation& observed, bool leaves, Effects& out);
-  TimePoint next_deadline() const { return hurries() && !in_round_ ? next_round_ : kNever; }
-  void forget_cluster(Effects& out) {
-    if (announced_)
-      out.push(AnnounceWork{});
-    *this = Maintenance(*judge_, *sound_);
+  TimePoint next_deadline() const {
+    return hurries() && !round_.is_under_way ? next_round_ : kNever;
   }
+  void forget_cluster() { *this = Maintenance(*judge_, *sound_); }
 
   // Call it before tick(). `patroni_is_silent`: it should run, and has no key in etcd.
   void look_after_node(const Now& now, const Observation& observed, bool patroni_is_silent,
@@ -55,6 +61,10 @@ class Maintenance {
   }
   Repair& repair() { return repair_; }
   Placement& placement() { return placement_; }
+  const Repair& repair() const { return repair_; }
+  std::optional<WorkReport> report() const { return running_; }
+  // What this node's replacement of its data waits for; nullopt: none is due or under way.
+  std::optional<std::string> replacement_wait() const;
   void describe(NodeStatus& out) const;
 
  private:
@@ -65,29 +75,46 @@ class Maintenance {
   struct Choice {
     Work work = Work::kRepair;
     Move move = {};
-    bool moves = false;  // false: it only takes the maintenance lock
+  };
+  // What the present round, or the last one, has read and chosen.
+  struct Round {
+    bool is_under_way = false;
+    TimePoint began{};
+    MaintenanceLock lock;
+    record::PatroniCluster patroni;
+    PostgresReplied primary;
+    Choice choice;
   };
 
   // maintenance.cpp: the jobs.
   void want(const Now& now, Work work, bool wanted);
   void want_restart(const Now& now, const health::Report* own);
   void want_move(const Now& now);
-  void end(const Now& now, Work work, const Move& result, Effects& out);
-  std::string standing_obstacle(const Now& now, const Observation& observed, Work work) const;
+  void end(const Now& now, Work work, const JobEnd& result, Effects& out);
+  Obstacle standing_obstacle(const Now& now, const Observation& observed, Work work) const;
   bool hurries() const;
+  bool has_lock_for(Work work) const { return has_lock(phase_) && round_.lock.is_for(work); }
+  std::optional<std::string> repair_wait() const;
 
   // rounds.cpp
   void ask(const Observation& observed, LockStep step, etcd::Call call, Effects& out);
+  void read_patroni(const Observation& observed, Effects& out);
+  void took_write(const EtcdReply& reply, std::int64_t revision, Effects& out);
   void took_lock(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
   void took_patroni(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
   Situation situation(const Observation& observed) const {
-    return {observed, patroni_, primary_, judge_->view(), placement_.preferences()};
+    return {observed, round_.patroni, round_.primary, judge_->view(), placement_.preferences()};
   }
   void await_return(const Now& now, const Situation& situation);
-  Move move_of(const Now& now, const Observation& observed, Job& job);
+  NextStep step_of(const Now& now, const Observation& observed, Job& job);
+  Obstacle obstacle_to_repair(const Observation& observed) const;
+  Obstacle obstacle_to_move(Work work) const;
   void decide(const Now& now, const Observation& observed, Effects& out);
   void write_move(const Observation& observed, Effects& out);
   void make_move(const Now& now, const Observation& observed, Effects& out);
+  void switch_over(const Move& move, Job& job, Effects& out);
+  void restart(const gossip::NodeInfo& node, const Observation& observed, Job& job, Effects& out);
+  void go_down(const Now& now, const Observation& observed, Effects& out);
 
   const Judge* judge_;
   const SoundCopy* sound_;
@@ -103,25 +130,14 @@ class Maintenance {
   LeaveAnswer leave_;
   UpgradeStage upgrade_ = UpgradeStage::kNone;
   std::optional<UpgradeLock> upgrade_lock_;
-  std::optional<Work> announced_;
+  std::optional<WorkReport> running_;
   std::string move_reason_;  // of the last move to a better place
 
-  // The present round.
-  bool in_round_ = false;
-  TimePoint round_began_{};
+  Round round_;
   TimePoint next_round_{};
-  MaintenanceLock lock_;
-  record::PatroniCluster patroni_;
-  PostgresReplied primary_;
-  Choice choice_;
-
-  // The maintenance lock.
-  bool knows_lock_ = false;  // it may be this node's from before the daemon's start
-  bool has_lock_ = false;
-  std::optional<Work> told_;  // Patroni has not answered this job's move yet
-  std::string down_;          // the node that is not back yet
-  TimePoint moves_from_{};    // no move and no return counts earlier
-  TimePoint gives_up_at_{};   // the maintenance lock is not kept longer for a node that stays down
+  lock_phase::Phase phase_ = lock_phase::Starting{};
+  TimePoint moves_from_{};   // no move and no return counts earlier
+  TimePoint gives_up_at_{};  // the maintenance lock is not kept longer for a node that stays down
 };
 
 }  // namespace fluxpg::supervisor

@@ -13,11 +13,10 @@ void MaintenanceLock::take(const etcd::RangeResult& range) {
   lease_ = range.kvs.front().lease;
 }
 
-std::string MaintenanceLock::obstacle() const {
+Obstacle MaintenanceLock::obstacle() const {
   if (revision_ == 0)
-    return "";
-  return "the maintenance lock, which " +
-         (name_.empty() ? "another node has for a repair" : name_ + " has for: " + work_);
+    return std::nullopt;
+  return WorkWait{Awaited::kLockOfOther, name_, work_};
 }
 
 etcd::Txn MaintenanceLock::write(const Observation& observed, const record::PatroniCluster& patroni,

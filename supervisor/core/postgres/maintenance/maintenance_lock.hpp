@@ -4,6 +4,7 @@
 // last took down.
 #pragma once
 
+#include "supervisor/core/interface/reasons/work.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
@@ -16,9 +17,7 @@ class MaintenanceLock {
   bool is_for(Work work) const { return work_ == to_text(work); }
   const std::string& down() const { return down_; }  // empty: no node yet
   etcd::LeaseId lease() const { return lease_; }
-  // Such as "the maintenance lock, which node-198-18-0-11 has for: restart"; empty: the maintenance
-  // lock is free.
-  std::string obstacle() const;
+  Obstacle obstacle() const;  // nullopt: it is free
 
   // Takes or continues the maintenance lock, unless it, the primary, its standbys or a pause has
   // changed since they were read.

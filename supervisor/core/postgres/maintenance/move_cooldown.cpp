@@ -37,7 +37,8 @@ void MoveCooldown::take(CooldownStep step, const EtcdReply& reply) {
     return;
   if (const auto* range = std::get_if<etcd::RangeResult>(&*reply.result)) {
     const std::int64_t revision = range->kvs.empty() ? 0 : range->kvs.front().mod_revision;
-    if (std::exchange(revision_, revision) != revision)
+    const auto before = std::exchange(revision_, revision);
+    if (before != revision)
       seen_since_ = reply.now.boot;
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result)) {
     if (step == CooldownStep::kBegin && txn->succeeded)

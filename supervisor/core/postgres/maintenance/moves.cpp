@@ -37,7 +37,8 @@ bool may_follow(const Situation& s, const std::string& name, Work work) {
     const gossip::NodeInfo* node = node_called(s.observed, name);
     return node != nullptr && is_better_primary(s.observed, *node, s.observed.gossip.self());
   }
-  return next < Standing::kUnreachable && (next <= present || flees(work) || work == Work::kLeave);
+  return next < Standing::kUnreachable &&
+         (next <= present || is_forced_switchover(work) || work == Work::kLeave);
 }
 
 // A WAL sender outlives a vanished standby by seconds, so gossip and the standby's own report must
@@ -47,28 +48,28 @@ bool is_dependable(const Situation& s, const std::string& name) {
   if (node == nullptr || !s.is_ready(name) || !member_called(s, name).may_confirm)
     return false;
   const gossip::MemberView* heard = s.observed.heard(node->id);
-  const auto vitals = s.vitals.vitals_of(node->id);
+  const auto vitals = s.view.vitals_of(node->id);
   return (heard == nullptr || heard->state == gossip::State::kAlive) && !node->stopping &&
          (!vitals || vitals->answers);
 }
 
-// What must happen before this standby may stop; empty: nothing. A cluster of two has no other
+// What must happen before this standby may stop. A cluster of two has no other
 // standby to wait for.
-std::string missing_standby(const Situation& s, const std::string& name) {
+Obstacle missing_standby(const Situation& s, const std::string& name) {
   const record::PatroniCluster& c = s.patroni;
   const bool of_two = s.observed.instances != 0 && s.observed.instances <= 2;
   if (!c.quorum_commit || name == c.primary)
-    return "";
-  if (!s.primary_runs())
-    return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
-  if (of_two || !s.primary.standbys.contains(name) || c.is_in_reserve(name))
-    return "";
+    return std::nullopt;
+  if (!s.primary_runs() && (name == c.sync_primary || contains(c.standbys, name)))
+    return WorkWait{Awaited::kPrimary};
+  if (!s.primary_runs() || of_two || !s.primary.standbys.contains(name) || c.is_in_reserve(name))
+    return std::nullopt;
   const auto others = std::ranges::count_if(s.primary.standbys, [&](const auto& each) {
     return each.first != name && !c.is_in_reserve(each.first) && is_dependable(s, each.first);
   });
-  return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum)
-             ? ""
-             : "another standby, because commits need " + name;
+  if (others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum))
+    return std::nullopt;
+  return WorkWait{Awaited::kAnotherStandby, name};
 }
 
 // Nothing depends on such a node yet. It may itself wait for a restart, which brings more
@@ -78,45 +79,46 @@ bool awaits_first_clone(const record::PatroniCluster& cluster, const std::string
          !cluster.members.at(name).replica;
 }
 
-// What a restart waits for; empty: nothing. Unlike a switchover it is never urgent.
-std::string late_node(const Situation& s) {
+// What a restart waits for. Unlike a switchover it is never urgent.
+Obstacle late_node(const Situation& s) {
   for (const auto& [name, member] : s.patroni.members) {
     if (awaits_first_clone(s.patroni, name))
       continue;
     if (!s.is_ready(name))
-      return name + " to catch up with the primary";
+      return WorkWait{Awaited::kCatchUp, name};
   }
-  return "";
+  return std::nullopt;
 }
 
-std::string absent_voter(const Situation& s) {
+// For work that nothing forces.
+Obstacle flaw_of_cluster(const Situation& s) {
   for (const MemberId voter : s.observed.view.electorate().voters) {
     if (!s.observed.alive(s.observed.node_of(voter)))
-      return s.observed.name_of(voter) + " to come back";
+      return WorkWait{Awaited::kReturn, s.observed.name_of(voter)};
   }
-  return "";
+  return late_node(s);
 }
 
-Move hand_over(const Job& job, const Situation& s) {
+NextStep hand_over(const Job& job, const Situation& s) {
   const std::string& primary = s.patroni.primary;
   if (primary == job.first_primary)
-    return {MoveKind::kWait, primary + " to hand over"};
+    return WorkWait{Awaited::kHandOver, primary};
   if (primary == job.successor || (job.successor.empty() && job.begun()))
-    return {MoveKind::kDone, primary + " is the primary"};
+    return JobEnd{true, primary + " is the primary"};
   if (job.begun())
-    return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
+    return JobEnd{false, primary + " became the primary instead of " + job.successor};
   if (job.ordered && s.patroni.members.size() == 1)
-    return {MoveKind::kFail, "there is no standby"};
+    return JobEnd{false, "there is no standby"};
   if (!job.successor.empty() && !may_follow(s, job.successor, job.work))
-    return {MoveKind::kFail, job.successor + " is " + to_text(standing_called(s, job.successor)) +
-                                 ", so it must not become the primary"};
+    return JobEnd{false, job.successor + " is " + to_text(standing_called(s, job.successor)) +
+                             ", so it must not become the primary"};
   if (std::string next = successor(s, job.successor, job.work); !next.empty())
-    return {MoveKind::kSwitchOver, std::move(next), primary};
-  const char* lacks = job.work == Work::kFullDisk       ? " with free space"
-                      : job.work == Work::kDamagedPages ? " whose pages are all verified"
-                                                        : " to catch up with the primary";
-  return {MoveKind::kWaitForSuccessor,
-          (job.successor.empty() ? "a standby" : job.successor) + lacks};
+    return Move{MoveKind::kSwitchOver, primary, std::move(next)};
+  if (job.work == Work::kFullDisk)
+    return WorkWait{Awaited::kSuccessorWithRoom, job.successor};
+  return WorkWait{
+      job.work == Work::kDamagedPages ? Awaited::kVerifiedSuccessor : Awaited::kSuccessor,
+      job.successor};
 }
 
 // A standby needs a higher limit, such as max_connections, before the primary, and can take a lower
@@ -134,9 +136,9 @@ std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, boo
 }
 
 // The primary restarts in its place. That needs no election, and only so can it take a lower limit.
-Move restart_next(Job& job, const Situation& s) {
-  if (std::string late = late_node(s); !late.empty())
-    return {MoveKind::kWait, std::move(late)};
+NextStep restart_next(Job& job, const Situation& s) {
+  if (const Obstacle late = late_node(s))
+    return *late;
   if (!job.begun())
     job.restarts = all_restarts(s.patroni, job.only_pending);
   if (!job.begun() && job.only_here)
@@ -147,68 +149,64 @@ Move restart_next(Job& job, const Situation& s) {
       s.patroni.members, [](const auto& member) { return member.second.refuses_settings; });
   if (!job.begun() && !job.only_here && refusing != nullptr) {
     if (!job.ordered)
-      return {MoveKind::kWait,
-              "other settings than those that " + refusing->first + " has refused"};
+      return WorkWait{Awaited::kOtherSettings, refusing->first};
     if (!job.only_pending)
       job.restarts.erase(std::ranges::find(job.restarts, refusing->first, &Job::Restart::node));
     job.restarts.push_front({refusing->first, false});
   }
   for (const Job::Restart& each : job.restarts) {
     if (!s.patroni.members.contains(each.node))
-      return {MoveKind::kWait, each.node + " to come back"};
+      return WorkWait{Awaited::kReturn, each.node};
   }
   for (; !job.restarts.empty(); job.restarts.pop_front()) {
     const Job::Restart& next = job.restarts.front();
-    std::string missing = missing_standby(s, next.node);
-    if (missing.empty())
-      return {MoveKind::kRestart, "", next.node};
+    const Obstacle missing = missing_standby(s, next.node);
+    if (!missing)
+      return Move{MoveKind::kRestart, next.node};
     if (!next.if_pending || member_called(s, next.node).needs_restart)
-      return {MoveKind::kWait, std::move(missing)};
+      return *missing;
   }
-  return {MoveKind::kDone, job.has_restarted ? "PostgreSQL has restarted, and all standbys stream"
-                                             : "No node needs a restart"};
+  return JobEnd{true, job.has_restarted ? "PostgreSQL has restarted, and all standbys stream"
+                                        : "No node needs a restart"};
 }
 
-Move change_secret(const Job& job, const Situation& s) {
+NextStep change_secret(const Job& job, const Situation& s) {
   const std::string& self = s.observed.config.name;
   const std::string next = s.patroni.primary == self ? successor(s, "", job.work) : "";
   if (!job.despite_unwell) {
     // etcd restarts, too. A primary hands over only if it may stop afterwards. It then has the
     // successor's place.
-    for (std::string missing :
-         {absent_voter(s), late_node(s), missing_standby(s, next.empty() ? self : next)}) {
-      if (!missing.empty())
-        return {MoveKind::kWait, std::move(missing)};
-    }
+    if (const Obstacle flaw = flaw_of_cluster(s))
+      return *flaw;
+    if (const Obstacle missing = missing_standby(s, next.empty() ? self : next))
+      return *missing;
   }
-  return !next.empty() ? hand_over(job, s) : Move{MoveKind::kRestartPrograms, "", self};
+  return next.empty() ? Move{MoveKind::kRestartPrograms, self} : hand_over(job, s);
 }
 
 // Nothing forces this move, so it takes the primary down only in a whole cluster.
-Move move_to_better_place(const Job& job, const Situation& s) {
-  for (std::string missing : {absent_voter(s), late_node(s)}) {
-    if (!missing.empty())
-      return {MoveKind::kWait, std::move(missing)};
-  }
+NextStep move_to_better_place(const Job& job, const Situation& s) {
+  const Obstacle flaw = flaw_of_cluster(s);
+  if (flaw)
+    return *flaw;
   return hand_over(job, s);
 }
 
-Move stop_for_upgrade(const Situation& s) {
-  for (std::string missing : {absent_voter(s), late_node(s)}) {
-    if (!missing.empty())
-      return {MoveKind::kWait, std::move(missing)};
-  }
+NextStep stop_for_upgrade(const Situation& s) {
+  const Obstacle flaw = flaw_of_cluster(s);
+  if (flaw)
+    return *flaw;
   std::string second = successor(s, "", Work::kUpgrade);
   const bool is_single = s.observed.instances == 1 && s.patroni.members.size() == 1;
   if (second.empty() && !is_single)
-    return {MoveKind::kWait, "a standby that may become the primary"};
-  return {MoveKind::kUpgrade, std::move(second), s.patroni.primary};
+    return WorkWait{Awaited::kStandbyThatMayLead};
+  return Move{MoveKind::kUpgrade, s.patroni.primary, std::move(second)};
 }
 
-Move let_go(const Situation& s) {
+NextStep let_go(const Situation& s) {
   const std::string& self = s.observed.config.name;
   if (s.observed.postgres.role == PostgresRole::kPrimary)
-    return {MoveKind::kWait, "this node to become a standby"};
+    return WorkWait{Awaited::kDemotion};
   // Whoever tells the second of two nodes to leave wants a cluster of one.
   const std::size_t other_voters =
       s.observed.view.electorate().voters.size() - (s.observed.votes(s.observed.self()) ? 1 : 0);
@@ -219,9 +217,9 @@ Move let_go(const Situation& s) {
   });
   const bool leaves_one =
       other_voters == 1 && staying <= 1 && s.primary_runs() && !s.patroni.strict_commit;
-  std::string missing = leaves_one ? "" : missing_standby(s, self);
-  return missing.empty() ? Move{MoveKind::kLetGo, "", self}
-                         : Move{MoveKind::kWait, std::move(missing)};
+  if (const Obstacle missing = missing_standby(s, self); missing && !leaves_one)
+    return *missing;
+  return Move{MoveKind::kLetGo, self};
 }
 
 }  // namespace
@@ -278,8 +276,8 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
     if (!may_follow(s, name, work))
       continue;
     const gossip::NodeInfo& node = *node_called(s.observed, name);
-    const Vitals vitals = s.vitals.vitals_of(node.id).value_or(Vitals{});
-    const health::Report* report = s.vitals.report_of(node.id);
+    const Vitals vitals = s.view.vitals_of(node.id).value_or(Vitals{});
+    const health::Report* report = s.view.report_of(node.id);
     const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
     const bool has_room =
         report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
@@ -287,7 +285,7 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
       continue;
     const bool damaged = report != nullptr && report->damage_id != 0;
     const bool unproved = work == Work::kDamagedPages &&
-                          (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
+                          (vitals.disk_full || !s.view.is_verified(node.id, s.observed.self()));
     if (unproved)
       continue;
     // A newer node may be surplus, too, and not know it yet.
@@ -296,31 +294,33 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
     const std::tuple rank(damaged, vitals.disk_full, standing_of(node), lag > kReplayedAtOnce,
                           preference_of(s.preferences, name), !s.observed.votes(node.id),
                           since.value_or(WallPoint::max()), lag);
-    if (best.empty() || rank < least)
-      best = name, least = rank;
+    if (best.empty() || rank < least) {
+      best = name;
+      least = rank;
+    }
   }
   return best;
 }
 
-std::string missing_for_repair(const Situation& s, bool for_pages) {
+Obstacle missing_for_repair(const Situation& s, bool for_pages) {
   const gossip::NodeInfo* primary = node_called(s.observed, s.patroni.primary);
-  const bool verified = primary != nullptr && s.vitals.is_verified(primary->id, s.observed.self());
+  const bool verified = primary != nullptr && s.view.is_verified(primary->id, s.observed.self());
   if (for_pages && !verified)
-    return "a primary whose pages are all verified";
+    return WorkWait{Awaited::kVerifiedPrimary};
   return missing_standby(s, s.observed.config.name);
 }
 
-Move next_move(Job& job, const Situation& s) {
+NextStep next_step(Job& job, const Situation& s) {
   const bool leads = s.patroni.primary == s.observed.config.name;
   if (job.work == Work::kLeave && !job.begun() && !leads)
     return let_go(s);
   const bool moves_itself =
-      flees(job.work) || job.work == Work::kPlacement || job.work == Work::kUpgrade;
+      is_forced_switchover(job.work) || job.work == Work::kPlacement || job.work == Work::kUpgrade;
   if (moves_itself && !job.begun() && !leads)
-    return {MoveKind::kWait, "Patroni's leader key"};
+    return WorkWait{Awaited::kLeaderKey};
   if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
-    return {MoveKind::kWait,
-            s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
+    return WorkWait{s.patroni.primary.empty() ? Awaited::kPrimary : Awaited::kRunAsPrimary,
+                    s.patroni.primary};
   if (job.work == Work::kUpgrade)
     return stop_for_upgrade(s);
   if (job.work == Work::kRestart)

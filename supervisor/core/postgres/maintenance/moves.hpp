@@ -3,9 +3,11 @@
 #pragma once
 
 #include <deque>
+#include <variant>
 
+#include "supervisor/core/interface/reasons/work.hpp"
 #include "supervisor/core/observation/observation.hpp"
-#include "supervisor/core/postgres/health/cluster_view.hpp"
+#include "supervisor/core/view/cluster_view.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -21,7 +23,7 @@ struct Situation {
   const record::PatroniCluster& patroni;
   // Patroni's keys are seconds old, so the primary itself says who streams.
   const PostgresReplied& primary;
-  const health::ClusterView& vitals;
+  const ClusterView& view;
   const Preferences& preferences;
 
   bool primary_runs() const {
@@ -41,11 +43,11 @@ bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node
 // The ready standby that is preferred or has the least to replay, or `wanted` if that one is fit.
 // Empty: there is none.
 std::string successor(const Situation& situation, const std::string& wanted, Work work);
-// What this standby waits for before a repair takes it down although it works; empty: nothing.
+// What this standby waits for before a repair takes it down although it works.
 // `for_pages`: it replaces its database.
-std::string missing_for_repair(const Situation& situation, bool for_pages);
+Obstacle missing_for_repair(const Situation& situation, bool for_pages);
 // True if the primary itself asks to go, because of its disk or its standing.
-constexpr bool flees(Work work) {
+constexpr bool is_forced_switchover(Work work) {
   return work == Work::kFullDisk || work == Work::kDamagedPages || work == Work::kIneligible;
 }
 
@@ -56,7 +58,7 @@ struct Job {
   bool only_pending = true;
   bool despite_unwell = false;
   TimePoint deadline = kNever;
-  std::string waits_for = "the maintenance lock";
+  WorkWait waits_for = {Awaited::kLock};
   std::string first_primary = {};  // at the first move; empty: there was none yet
   struct Restart {
     std::string node;
@@ -69,25 +71,25 @@ struct Job {
   bool begun() const { return !first_primary.empty(); }
 };
 
+// It takes `node` down.
 struct Move {
-  // From kSwitchOver on, `node` goes down.
   enum class Kind : std::uint8_t {
-    kWait,
-    kWaitForSuccessor,
-    kDone,
-    kFail,
     kSwitchOver,
     kRestart,
     kRestartPrograms,
     kLetGo,
     kRepair,
     kUpgrade
-  } kind;
-  // What it waits for, or why it ends; of a switchover or an upgrade: the chosen standby.
-  std::string text = {};
+  } kind = Kind::kRepair;
   std::string node = {};
+  std::string standby = {};  // that a switchover or an upgrade has chosen
   bool operator==(const Move&) const = default;
 };
+struct JobEnd {
+  bool is_done = false;
+  std::string text;  // the result, or why it has failed
+};
+using NextStep = std::variant<WorkWait, Move, JobEnd>;
 
 // Lets the primary stop for a major upgrade.
 struct UpgradeLock {
@@ -97,6 +99,6 @@ struct UpgradeLock {
 };
 
 // Not for a repair. Leaves the next restart at the front of `job.restarts`.
-Move next_move(Job& job, const Situation& situation);
+NextStep next_step(Job& job, const Situation& situation);
 
 }  // namespace fluxpg::supervisor

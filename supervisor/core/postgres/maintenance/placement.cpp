@@ -4,12 +4,13 @@
 #include <cmath>
 #include <sstream>
 
+#include "supervisor/core/view/describe.hpp"
+
 namespace fluxpg::supervisor {
 
 namespace {
 
 constexpr Duration kPlacementLooksEvery = seconds(1);
-constexpr Duration kPlacementReportLasts = seconds(10);
 constexpr Duration kSessionsAreFresh = seconds(3);
 constexpr Duration kObstacleOfAJob = seconds(30);
 constexpr double kCostStepMs = 5;  // between successors whose costs differ less, the lag decides
@@ -27,12 +28,15 @@ bool runs_undisturbed(const Observation& observed, const NodeId& node) {
 }  // namespace
 
 bool Placement::has_long_local_transaction() const {
-  return std::ranges::any_of(heard_, [](const auto& each) {
-    return each.second.oldest_local_transaction > kLongTransaction;
+  return std::ranges::any_of(view_->parts<LocalReads>(), [](const auto& each) {
+    return each.second->oldest_local_transaction > kLongTransaction;
   });
 }
 
-void Placement::take(SessionsSeen seen) {
+void Placement::take(MoveObstacleSeen seen) {
+  if (seen.obstacle.empty() &&
+      std::ranges::contains(slot_problems(*view_), Code("slot-not-copied"), &Problem::code))
+    seen.obstacle = "the standbys to have a copy of each slot";
   // The primary does not see a transaction that is still on a standby, but a switchover would end
   // that transaction too.
   if (seen.obstacle.empty() && has_long_local_transaction())
@@ -45,12 +49,9 @@ void Placement::take(SessionsSeen seen) {
 
 void Placement::tick(const Now& now, const Observation& observed,
                      const record::PatroniCluster& patroni, Effects& out) {
-  if (now.boot < next_look_ || (heard_.empty() && nodes_.empty()))
+  if (now.boot < next_look_ || (nodes_.empty() && view_->parts<PlacementReport>().empty()))
     return;
   next_look_ = now.boot + kPlacementLooksEvery;
-  std::erase_if(heard_, [&now](const auto& each) {
-    return now.boot - each.second.at > kPlacementReportLasts;
-  });
   if (job_ended_at_ && now.boot - *job_ended_at_ > observed.config.placement.traffic_window())
     job_ended_at_.reset();
   follow_primary(observed);
@@ -59,10 +60,23 @@ void Placement::tick(const Now& now, const Observation& observed,
   choose(now, observed, patroni);
   if (leads_)
     cooldown_.tick(now, observed, out);
+  if (!target().empty() && !disagreement_ && cooldown_.is_over())
+    out.push(FindMoveObstacle{node_slots(patroni)});
+}
+
+PlacementReport Placement::report(const AgentConfig& config, const TrafficSeen& seen) const {
+  const auto* reads = view_->part_of<LocalReads>(view_->self());
+  PlacementReport report{
+      {}, seen.traffic, config.placement.primary_on, reads != nullptr && reads->share};
+  for (const NodeView& node : view_->nodes()) {
+    if (node.lives() && node.link.state == gossip::LinkState::kOk)
+      report.round_trips_ms[node.name] = node.link.rtt_ms;
+  }
+  return report;
 }
 
 void Placement::follow_primary(const Observation& observed) {
-  const NodeId primary = vitals_->primary();
+  const NodeId primary = view_->primary();
   primary_ = primary ? observed.name_of(primary) : "";
   leads_ = primary == observed.self();
   if (!primary || primary == last_primary_)
@@ -77,16 +91,16 @@ void Placement::follow_primary(const Observation& observed) {
 
 void Placement::survey(const Now& now, const Observation& observed,
                        const record::PatroniCluster& patroni) {
-  std::map<NodeId, std::string> live{{observed.self(), observed.config.name}};
-  for (const auto& [id, member] : observed.gossip.members()) {
-    if (observed.alive(id))
-      live[id] = member.info.name;
+  std::map<NodeId, std::string> live;
+  for (const NodeView& node : view_->nodes()) {
+    if (node.lives())
+      live[node.id] = node.name;
   }
   nodes_.clear();
   for (const auto& [id, name] : live)
     nodes_.insert(name);
   traffic_.reset();
-  disagreement_.clear();
+  disagreement_.reset();
   bool all_are_linked = true;
   std::set<std::string> confirming;
   for (const auto& [id, name] : live) {
@@ -94,19 +108,19 @@ void Placement::survey(const Now& now, const Observation& observed,
     if (member != patroni.members.end() && member->second.may_confirm &&
         !patroni.is_in_reserve(name))
       confirming.insert(name);
-    const auto heard = heard_.find(id);
-    if (heard == heard_.end()) {
-      disagreement_ = "the update of " + name + ", which reports no round trips";
+    const auto* heard = view_->part_of<PlacementReport>(id);
+    if (heard == nullptr) {
+      disagreement_ = WorkWait{Awaited::kRoundTrips, name};
       continue;
     }
-    const PlacementReport& report = heard->second.report;
+    const PlacementReport& report = *heard;
     distances_.take(now.boot, name, report.round_trips_ms);
     for (const std::string& other : nodes_)
       all_are_linked = all_are_linked && (other == name || report.round_trips_ms.contains(other));
     if (name == primary_)
       traffic_ = report.traffic;
     if (report.primary_on != observed.config.placement.primary_on)
-      disagreement_ = "the same PRIMARY_ON on " + name;
+      disagreement_ = WorkWait{Awaited::kSamePrimaryOn, name};
   }
   const bool is_known = traffic_ && all_are_linked;
   costs_ = is_known ? costs_of(*traffic_, distances_, nodes_, confirming) : Costs{};
@@ -137,7 +151,7 @@ void Placement::rank(const Observation& observed) {
 bool Placement::is_fit(const Observation& observed, const record::PatroniCluster& patroni,
                        const std::string& name) const {
   const gossip::NodeInfo& node = *node_called(observed, name);
-  const health::Report* report = vitals_->report_of(node.id);
+  const health::Report* report = view_->report_of(node.id);
   const auto member = patroni.members.find(name);
   if (report == nullptr || member == patroni.members.end() ||
       !runs_undisturbed(observed, node.id) || node.leaving)
@@ -147,7 +161,7 @@ bool Placement::is_fit(const Observation& observed, const record::PatroniCluster
   const bool serves = report->fit && report->streams && report->roomy && report->damage_id == 0 &&
                       !report->lacks_module;
   return serves && member->second.may_lead && member->second.may_confirm &&
-         !is_late(vitals_->vitals_of(node.id).value_or(Vitals{}));
+         !is_late(view_->vitals_of(node.id).value_or(Vitals{}));
 }
 
 bool Placement::is_better(const std::string& name) const {
@@ -188,18 +202,20 @@ void Placement::choose(const Now& now, const Observation& observed,
   }
 }
 
-std::string Placement::obstacle(const Now& now) const {
-  if (!disagreement_.empty())
+Obstacle Placement::obstacle(const Now& now) const {
+  if (disagreement_)
     return disagreement_;
   if (!cooldown_.is_over())
-    return "the end of the hours of rest after the last switchover";
+    return WorkWait{Awaited::kEndOfCooldown};
   const bool is_fresh = sessions_ && now.boot - sessions_->asked_at <= kSessionsAreFresh;
   if (sessions_ && !sessions_->obstacle.empty())
-    return sessions_->obstacle;
+    return WorkWait{Awaited::kEndOfObstacle, "", sessions_->obstacle};
   // The job that held the move up may also have made the traffic that asks for it.
   if (job_ended_at_)
-    return "a new count of the traffic, because a long job has just ended";
-  return is_fresh ? "" : "a look at the primary's sessions and tables";
+    return WorkWait{Awaited::kNewCount};
+  if (!is_fresh)
+    return WorkWait{Awaited::kLookAtSessions};
+  return std::nullopt;
 }
 
 std::string Placement::saving() const {
@@ -224,12 +240,10 @@ void Placement::suggest(NodeStatus& out) const {
                                    "`, or set PRIMARY_ON=clients on all nodes"});
   }
   for (const MemberRow& row : out.members) {
-    const auto heard = heard_.find(row.node);
-    if (!traffic_ || !traffic_->loads.contains(row.name) || !row.round_trip_ms ||
-        heard == heard_.end())
+    const auto* heard = view_->part_of<PlacementReport>(row.node);
+    if (!traffic_ || !traffic_->loads.contains(row.name) || !row.round_trip_ms || heard == nullptr)
       continue;
-    if (heard->second.report.reads_locally ||
-        (moves_ && better_since_.contains(row.name) && better_.empty()))
+    if (heard->reads_locally || (moves_ && better_since_.contains(row.name) && better_.empty()))
       continue;
     if (!is_worth_local_reads(traffic_->loads.at(row.name), *row.round_trip_ms))
       continue;
@@ -243,7 +257,6 @@ void Placement::suggest(NodeStatus& out) const {
 }
 
 void Placement::describe(NodeStatus& out) const {
-  out.awaits_calm = !target().empty() && disagreement_.empty() && cooldown_.is_over();
   for (MemberRow& row : out.members) {
     const bool lives = row.gossip && !gossip::is_gone(*row.gossip);
     if (lives && !primary_.empty())

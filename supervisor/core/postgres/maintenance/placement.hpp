@@ -15,10 +15,9 @@ namespace fluxpg::supervisor {
 class Placement {
  public:
   // `vitals` must outlive this object.
-  explicit Placement(const health::ClusterView& vitals) : vitals_(&vitals) {}
+  explicit Placement(const ClusterView& vitals) : view_(&vitals) {}
 
-  void take(const PlacementHeard& heard) { heard_[heard.node] = heard; }
-  void take(SessionsSeen seen);
+  void take(MoveObstacleSeen seen);
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
             Effects& out);
 
@@ -27,9 +26,10 @@ class Placement {
   // Such as "the primary moves from A to B, where ...".
   std::string reason() const;
   // What the move to target() waits for; empty: nothing.
-  std::string obstacle(const Now& now) const;
+  Obstacle obstacle(const Now& now) const;
   const Preferences& preferences() const { return preferences_; }
   MoveCooldown& cooldown() { return cooldown_; }
+  PlacementReport report(const AgentConfig& config, const TrafficSeen& seen) const;
   void describe(NodeStatus& out) const;
 
  private:
@@ -45,9 +45,8 @@ class Placement {
   std::string saving() const;
   void suggest(NodeStatus& out) const;
 
-  const health::ClusterView* vitals_;
-  std::map<NodeId, PlacementHeard> heard_;
-  std::optional<SessionsSeen> sessions_;
+  const ClusterView* view_;
+  std::optional<MoveObstacleSeen> sessions_;
   ConditionTimer obstructed_;
   // Of an obstacle that had lasted, while the rates still include that time.
   std::optional<TimePoint> job_ended_at_;
@@ -62,9 +61,9 @@ class Placement {
   std::set<std::string> nodes_;  // that live
   std::optional<Traffic> traffic_;
   Costs costs_;
-  std::string disagreement_;  // what the other nodes' reports make a move wait for
-  bool by_name_ = false;      // PRIMARY_ON names nodes
-  bool moves_ = false;        // false: a move is at most suggested
+  Obstacle disagreement_;  // what the other nodes' reports make a move wait for
+  bool by_name_ = false;   // PRIMARY_ON names nodes
+  bool moves_ = false;     // false: a move is at most suggested
   Preferences preferences_;
   std::map<std::string, ConditionTimer> better_since_;
   std::string better_;  // the best node that has been better than the primary for long enough

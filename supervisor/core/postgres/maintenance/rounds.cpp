@@ -1,7 +1,9 @@
 // One round of Maintenance: read, decide, write the maintenance lock, move.
 #include <utility>
 
+#include "supervisor/core/observation/patroni_keys.hpp"
 #include "supervisor/core/postgres/maintenance/maintenance.hpp"
+#include "supervisor/core/report/work.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -12,8 +14,6 @@ constexpr Duration kLockAnswer = seconds(3);
 constexpr Duration kLockLives = seconds(30);
 // Then the maintenance lock still has most of its life before it.
 constexpr Duration kRoundIsFresh = seconds(8);
-// Of this node's work, and this node of theirs.
-constexpr Duration kOlderNodesHear = milliseconds(400);
 // After a move whose answer this daemon does not get.
 constexpr Duration kGoesDownWithin = seconds(10);
 constexpr Duration kReturnsWithin = minutes(1);  // then other work may be what that node needs
@@ -22,70 +22,78 @@ constexpr Duration kSuccessorComesWithin = seconds(30);
 }  // namespace
 
 void Maintenance::ask(const Observation& observed, LockStep step, etcd::Call call, Effects& out) {
-  in_round_ = true;
+  round_.is_under_way = true;
   out.ask(step, observed.view.voter(), std::move(call), kLockAnswer);
+}
+
+void Maintenance::read_patroni(const Observation& observed, Effects& out) {
+  ask(observed, LockStep::kReadPatroni,
+      etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
 }
 
 void Maintenance::take(LockStep step, const EtcdReply& reply, Effects& out) {
   const Observation& observed = reply.observed;
-  in_round_ = false;
+  round_.is_under_way = false;
   if (!reply.result)
     return;  // the next round reads what has happened
-  if (const auto* range = std::get_if<etcd::RangeResult>(&*reply.result)) {
-    step == LockStep::kReadLock ? took_lock(reply, *range, out) : took_patroni(reply, *range, out);
-  } else if (const auto* lease = std::get_if<etcd::Lease>(&*reply.result);
-             lease != nullptr && step == LockStep::kGrant) {
-    ask(observed, LockStep::kWrite, lock_.write(observed, patroni_, lease->id, choice_.work, ""),
-        out);
-  } else if (lease != nullptr && lease->ttl != Duration::zero()) {
-    ask(observed, LockStep::kReadPatroni,
-        etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
-  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result);
-             txn != nullptr && txn->succeeded) {
-    choice_.moves ? make_move(reply.now, observed, out) : void(next_round_ = reply.now.boot);
-    if (choice_.moves && choice_.work == Work::kPlacement && !told_)
-      placement_.cooldown().cancel(txn->header.revision);
+  const auto* range = std::get_if<etcd::RangeResult>(&*reply.result);
+  const auto* lease = std::get_if<etcd::Lease>(&*reply.result);
+  const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result);
+  if (step == LockStep::kReadLock && range != nullptr)
+    took_lock(reply, *range, out);
+  if (step == LockStep::kKeepAlive && lease != nullptr && lease->ttl != Duration::zero())
+    read_patroni(observed, out);
+  if (step == LockStep::kReadPatroni && range != nullptr)
+    took_patroni(reply, *range, out);
+  if (step == LockStep::kGrant && lease != nullptr)
+    ask(observed, LockStep::kWrite,
+        round_.lock.write(observed, round_.patroni, lease->id, round_.choice.work, ""), out);
+  if (step == LockStep::kWrite && txn != nullptr && txn->succeeded)
+    took_write(reply, txn->header.revision, out);
+}
+
+void Maintenance::took_write(const EtcdReply& reply, std::int64_t revision, Effects& out) {
+  if (!has_lock(phase_)) {
+    next_round_ = reply.now.boot;  // that one finds the new lock, and moves
+    return;
   }
+  make_move(reply.now, reply.observed, out);
+  if (round_.choice.work == Work::kPlacement && !unanswered_work(phase_))
+    placement_.cooldown().cancel(revision);
 }
 
 void Maintenance::took_lock(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
   const Observation& observed = reply.observed;
-  knows_lock_ = true;
-  lock_.take(range);
-  if (lock_.is_own(observed) && !has_lock_) {
-    down_ = lock_.down();
-    moves_from_ = reply.now.boot + (down_.empty() ? kOlderNodesHear : kGoesDownWithin);
-    gives_up_at_ = reply.now.boot + kReturnsWithin;
-    next_round_ = std::min(next_round_, reply.now.boot + kOlderNodesHear);
+  round_.lock.take(range);
+  if (!round_.lock.is_own(observed)) {
+    phase_ = miss_own_lock(phase_);
+    return read_patroni(observed, out);
   }
-  has_lock_ = lock_.is_own(observed);
-  if (has_lock_)
-    return ask(observed, LockStep::kKeepAlive, etcd::KeepAlive{lock_.lease()}, out);
-  down_.clear();
-  ask(observed, LockStep::kReadPatroni,
-      etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
+  if (!has_lock(phase_)) {
+    phase_ = find_own_lock(phase_, round_.lock.down());
+    moves_from_ = absent_node(phase_) ? reply.now.boot + kGoesDownWithin : round_.began;
+    gives_up_at_ = reply.now.boot + kReturnsWithin;
+  }
+  ask(observed, LockStep::kKeepAlive, etcd::KeepAlive{round_.lock.lease()}, out);
 }
 
 void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& range,
                                Effects& out) {
   const Observation& observed = reply.observed;
-  patroni_ = {};
-  const std::size_t prefix = record::patroni_prefix(observed.config.app).size();
-  for (const etcd::KeyValue& kv : range.kvs)
-    patroni_.take(std::string_view(kv.key).substr(prefix), kv.value, kv.mod_revision);
-  if (!patroni_.paused)
-    repair_.delete_old_copy(reply.now, observed, patroni_, out);
-  primary_ = {};
+  round_.patroni = patroni_keys_in(observed.config.app, range);
+  if (!round_.patroni.paused)
+    repair_.delete_old_copy(reply.now, observed, round_.patroni, out);
+  round_.primary = {};
   const gossip::NodeInfo* primary =
-      patroni_.primary.empty() ? nullptr : node_called(observed, patroni_.primary);
+      round_.patroni.primary.empty() ? nullptr : node_called(observed, round_.patroni.primary);
   const bool only_repairs = jobs_.size() == jobs_.count(Work::kRepair) &&
                             !repair_.takes_down_a_standby() &&
-                            (down_.empty() || lock_.is_for(Work::kRepair));
+                            (!absent_node(phase_) || round_.lock.is_for(Work::kRepair));
   if (primary == nullptr || only_repairs)
     return decide(reply.now, observed, out);
-  in_round_ = true;
-  primary_.id = out.number();
-  out.push(AskPostgres{primary_.id,
+  round_.is_under_way = true;
+  round_.primary.id = out.number();
+  out.push(AskPostgres{round_.primary.id,
                        primary->id == observed.self(),
                        {primary->address, primary->ports.patroni},
                        kLockAnswer});
@@ -93,156 +101,187 @@ void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& 
 
 void Maintenance::take(const Now& now, const Observation& observed, const PostgresReplied& reply,
                        Effects& out) {
-  if (!in_round_ || reply.id != primary_.id)
+  if (!round_.is_under_way || reply.id != round_.primary.id)
     return;
-  in_round_ = false;
-  primary_ = reply;
+  round_.is_under_way = false;
+  round_.primary = reply;
   decide(now, observed, out);
 }
 
 void Maintenance::await_return(const Now& now, const Situation& situation) {
   // The primary's answer must be younger than the end of the move.
-  if (told_ || round_began_ < moves_from_)
+  const auto* down = std::get_if<lock_phase::NodeIsDown>(&phase_);
+  if (down == nullptr || round_.began < moves_from_)
     return;
   // Patroni's leader key has the maintenance lock's lease meanwhile.
   if (upgrade_ >= UpgradeStage::kNotes)
     return;
-  const bool gone_for_good = lock_.is_for(Work::kLeave) && situation.observed.state.left();
-  const bool over = lock_.is_for(Work::kRepair)
-                        ? !repair_.goes_on(now, situation.observed)
-                        : situation.is_ready(down_) || gone_for_good || now.boot >= gives_up_at_;
+  const bool gone_for_good = round_.lock.is_for(Work::kLeave) && situation.observed.state.left();
+  const bool over =
+      round_.lock.is_for(Work::kRepair)
+          ? !repair_.goes_on(now, situation.observed)
+          : situation.is_ready(down->node) || gone_for_good || now.boot >= gives_up_at_;
   if (over)
-    down_.clear();
+    phase_ = end_absence(phase_);
+}
+
+Obstacle Maintenance::obstacle_to_repair(const Observation& observed) const {
+  if (Obstacle missing = repair_.missing_source(observed, round_.patroni))
+    return missing;
+  if (!repair_.takes_down_a_standby())
+    return std::nullopt;
+  return missing_for_repair(situation(observed), repair_.is_for_pages());
+}
+
+Obstacle Maintenance::obstacle_to_move(Work work) const {
+  if (unanswered_work(phase_))
+    return WorkWait{Awaited::kPatronisAnswer};
+  if (const auto node = absent_node(phase_))
+    return WorkWait{Awaited::kReturn, *node};
+  return has_lock_for(work) ? std::nullopt : round_.lock.obstacle();
 }
 
 // With all that can hold a move up.
-Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job) {
-  if (told_ == job.work || (job.begun() && round_began_ < moves_from_))
-    return {Move::Kind::kWait, job.waits_for};
-  Move move{Move::Kind::kRepair, "", observed.config.name};
-  if (job.work != Work::kRepair)
-    move = next_move(job, situation(observed));
-  if (move.kind < Move::Kind::kSwitchOver && job.begun())
-    return move;
-  std::string obstacle = standing_obstacle(now, observed, job.work);
-  if (obstacle.empty() && job.work == Work::kRepair)
-    obstacle = repair_.missing_source(observed, patroni_);
-  if (obstacle.empty() && job.work == Work::kRepair && repair_.takes_down_a_standby())
-    obstacle = missing_for_repair(situation(observed), repair_.is_for_pages());
-  if (obstacle.empty() && patroni_.paused)
-    obstacle = "the end of Patroni's pause";
-  if (obstacle.empty() && move.kind >= Move::Kind::kSwitchOver) {
-    if (!has_lock_ || !lock_.is_for(job.work))
-      obstacle = lock_.obstacle();
-    if (!down_.empty())
-      obstacle = down_ + " to come back";
-    if (told_)
-      obstacle = "Patroni's answer";
-  }
-  return obstacle.empty() ? move : Move{Move::Kind::kWait, obstacle};
+NextStep Maintenance::step_of(const Now& now, const Observation& observed, Job& job) {
+  if (unanswered_work(phase_) == job.work || (job.begun() && round_.began < moves_from_))
+    return job.waits_for;
+  const bool repairs = job.work == Work::kRepair;
+  NextStep step = repairs ? Move{Move::Kind::kRepair, observed.config.name}
+                          : next_step(job, situation(observed));
+  const bool moves = std::holds_alternative<Move>(step);
+  if (!moves && job.begun())
+    return step;
+  Obstacle obstacle = standing_obstacle(now, observed, job.work);
+  if (!obstacle && repairs)
+    obstacle = obstacle_to_repair(observed);
+  if (!obstacle && round_.patroni.paused)
+    obstacle = WorkWait{Awaited::kEndOfPatronisPause};
+  if (!obstacle && moves)
+    obstacle = obstacle_to_move(job.work);
+  return obstacle ? *obstacle : step;
 }
 
 void Maintenance::decide(const Now& now, const Observation& observed, Effects& out) {
   await_return(now, situation(observed));
   std::optional<Choice> chosen;
-  bool keeps_lock = told_ || !down_.empty();
+  bool keeps_lock = !lock_phase::is<lock_phase::Locked>(phase_);
   for (auto next = jobs_.begin(); next != jobs_.end();) {
-    Job& job = (next++)->second;
-    const Move move = move_of(now, observed, job);
-    if (job.work == Work::kLeave && !job.begun())
-      job.deadline = move.kind == Move::Kind::kWaitForSuccessor
-                         ? std::min(job.deadline, now.boot + kSuccessorComesWithin)
-                         : kNever;
-    if (move.kind == Move::Kind::kDone || move.kind == Move::Kind::kFail) {
-      end(now, job.work, move, out);
-    } else if (move.kind < Move::Kind::kSwitchOver) {
-      job.waits_for = move.text;
+    Job& job = next->second;
+    ++next;  // the job may end
+    const NextStep step = step_of(now, observed, job);
+    const auto* wait = std::get_if<WorkWait>(&step);
+    if (job.work == Work::kLeave && !job.begun()) {
+      const bool lacks_successor = wait != nullptr && wait->what == Awaited::kSuccessor;
+      job.deadline =
+          lacks_successor ? std::min(job.deadline, now.boot + kSuccessorComesWithin) : kNever;
+    }
+    if (const auto* result = std::get_if<JobEnd>(&step)) {
+      end(now, job.work, *result, out);
+    } else if (wait != nullptr) {
+      job.waits_for = *wait;
       keeps_lock = keeps_lock || (job.begun() && now.boot < gives_up_at_);
     } else if (!chosen) {
-      job.waits_for = "the maintenance lock";
-      chosen = {job.work, move, has_lock_};
+      job.waits_for = {Awaited::kLock};
+      chosen = {job.work, std::get<Move>(step)};
     }
   }
   if (chosen)
-    choice_ = *chosen;
-  if (chosen && !has_lock_) {
+    round_.choice = *chosen;
+  if (chosen && !has_lock(phase_)) {
     // The daemon cannot renew the maintenance lock while it restarts with all programs.
     ask(observed, LockStep::kGrant,
-        etcd::GrantLease{choice_.work == Work::kSecret ? kStepTakes : kLockLives}, out);
-  } else if (chosen && round_began_ >= moves_from_) {
+        etcd::GrantLease{chosen->work == Work::kSecret ? kStepTakes : kLockLives}, out);
+  } else if (chosen && round_.began >= moves_from_) {
     write_move(observed, out);
-  } else if (!chosen && has_lock_ && !keeps_lock) {
-    has_lock_ = false;
-    ask(observed, LockStep::kRevoke, etcd::RevokeLease{lock_.lease()}, out);
+  } else if (!chosen && !keeps_lock) {
+    phase_ = give_lock_back(phase_);
+    ask(observed, LockStep::kRevoke, etcd::RevokeLease{round_.lock.lease()}, out);
   }
 }
 
 void Maintenance::write_move(const Observation& observed, Effects& out) {
-  etcd::Txn txn = lock_.write(observed, patroni_, lock_.lease(), choice_.work, choice_.move.node);
-  if (choice_.move.kind == Move::Kind::kSwitchOver)
-    MoveCooldown::add_to(txn, observed, choice_.work);
+  const Choice& choice = round_.choice;
+  etcd::Txn txn = round_.lock.write(observed, round_.patroni, round_.lock.lease(), choice.work,
+                                    choice.move.node);
+  if (choice.move.kind == Move::Kind::kSwitchOver)
+    MoveCooldown::add_to(txn, observed, choice.work);
   ask(observed, LockStep::kWrite, std::move(txn), out);
 }
 
+// The lock names the move now. It is made only if all is still as it was chosen.
 void Maintenance::make_move(const Now& now, const Observation& observed, Effects& out) {
-  const Move& move = choice_.move;
-  if (now.boot - round_began_ > kRoundIsFresh)
+  const auto& [work, move] = round_.choice;
+  if (now.boot - round_.began > kRoundIsFresh)
     return;
-  if (!jobs_.contains(choice_.work) ||
-      (choice_.work == Work::kRepair && !repair_.is_due(now, observed)))
+  if (!jobs_.contains(work) || (work == Work::kRepair && !repair_.is_due(now, observed)))
     return;
-  Job& job = jobs_.at(choice_.work);
-  if (move_of(now, observed, job) != move)
+  Job& job = jobs_.at(work);
+  const NextStep step = step_of(now, observed, job);
+  if (const auto* again = std::get_if<Move>(&step); again == nullptr || *again != move)
     return;
-  down_ = move.node;
   gives_up_at_ = now.boot + kReturnsWithin;
   if (move.kind == Move::Kind::kSwitchOver) {
-    job.waits_for = move.text + " to take over from " + move.node;
-    out.push(SwitchOver{move.node, move.text});
-    placement_.cooldown().forget();
-    if (job.work == Work::kPlacement)
-      out.info(move_reason_ = placement_.reason());
-  } else if (move.kind == Move::Kind::kRestart) {
-    const gossip::NodeInfo* node = node_called(observed, move.node);
-    if (node == nullptr)
-      return end(now, job.work, {Move::Kind::kFail, "this node has not heard of " + move.node},
-                 out);
-    const bool if_pending = job.restarts.front().if_pending;
-    job.restarts.pop_front();
-    job.waits_for =
-        move.node + (if_pending ? " to restart, if a setting needs that" : " to restart");
-    const Endpoint patroni{node->address, node->ports.patroni};
-    out.push(RestartPostgres{move.node,
-                             node->id == observed.self() ? std::nullopt : std::optional(patroni),
-                             if_pending});
-  } else {  // this node goes down by itself
-    const bool only_consents = move.kind == Move::Kind::kLetGo && !observed.state.left();
-    moves_from_ = now.boot + (only_consents ? Duration{} : kGoesDownWithin);
-    if (only_consents)
-      down_.clear();
-    leave_.granted = move.kind == Move::Kind::kLetGo;
-    if (move.kind == Move::Kind::kRepair)
-      repair_.act(now, observed, out);
-    if (move.kind == Move::Kind::kRestartPrograms)
-      out.push(RestartPrograms{});
-    if (move.kind == Move::Kind::kUpgrade)
-      upgrade_lock_ = {lock_.lease(), patroni_, move.text};
-    requests_.erase(job.work);
-    jobs_.erase(choice_.work);
-    return;
+    switch_over(move, job, out);
+  } else if (move.kind != Move::Kind::kRestart) {
+    return go_down(now, observed, out);
+  } else if (const gossip::NodeInfo* node = node_called(observed, move.node)) {
+    restart(*node, observed, job, out);
+  } else {
+    return end(now, work, {false, "this node has not heard of " + move.node}, out);
   }
-  out.info(std::string("planned work (") + to_text(job.work) + ") asks " + job.waits_for);
+  out.info(std::string("planned work (") + to_text(work) + ") asks " +
+           report::awaited(job.waits_for));
   if (!job.begun())
-    job.first_primary = patroni_.primary;
+    job.first_primary = round_.patroni.primary;
   job.deadline = now.boot + kStepTakes;
-  told_ = job.work;
+  phase_ = ask_patroni(phase_, work, move.node);
+}
+
+void Maintenance::switch_over(const Move& move, Job& job, Effects& out) {
+  job.waits_for = {Awaited::kTakeOver, move.standby, move.node};
+  out.push(SwitchOver{move.node, move.standby});
+  placement_.cooldown().forget();
+  if (job.work != Work::kPlacement)
+    return;
+  move_reason_ = placement_.reason();
+  out.info(move_reason_);
+}
+
+void Maintenance::restart(const gossip::NodeInfo& node, const Observation& observed, Job& job,
+                          Effects& out) {
+  const Job::Restart next = job.restarts.front();
+  job.restarts.pop_front();
+  job.waits_for = {next.if_pending ? Awaited::kRestartIfPending : Awaited::kRestart, next.node};
+  const Endpoint patroni{node.address, node.ports.patroni};
+  out.push(RestartPostgres{next.node,
+                           node.id == observed.self() ? std::nullopt : std::optional(patroni),
+                           next.if_pending});
+}
+
+// This node does that by itself, so no answer of Patroni follows.
+void Maintenance::go_down(const Now& now, const Observation& observed, Effects& out) {
+  const auto& [work, move] = round_.choice;
+  const bool only_consents = move.kind == Move::Kind::kLetGo && !observed.state.left();
+  moves_from_ = now.boot + (only_consents ? Duration{} : kGoesDownWithin);
+  if (!only_consents)
+    phase_ = take_down(phase_, move.node);
+  leave_.granted = move.kind == Move::Kind::kLetGo;
+  if (move.kind == Move::Kind::kRepair)
+    repair_.act(now, observed, out);
+  if (move.kind == Move::Kind::kRestartPrograms)
+    out.push(RestartPrograms{});
+  if (move.kind == Move::Kind::kUpgrade)
+    upgrade_lock_ = {round_.lock.lease(), round_.patroni, move.standby};
+  requests_.erase(work);
+  jobs_.erase(work);
 }
 
 void Maintenance::take(const Now& now, const PatroniAnswered& answer, Effects& out) {
   using Outcome = PatroniAnswered::Outcome;
-  const std::optional<Work> work = std::exchange(told_, std::nullopt);
+  const std::optional<Work> work = unanswered_work(phase_);
   if (!work)
     return;
+  phase_ = take_answer(phase_);
   // A request without an answer may still take effect.
   next_round_ = now.boot;
   moves_from_ = now.boot + (answer.outcome == Outcome::kFailed ? kGoesDownWithin : Duration{});
@@ -250,7 +289,7 @@ void Maintenance::take(const Now& now, const PatroniAnswered& answer, Effects& o
   if (!jobs_.contains(*work) || !jobs_.at(*work).begun())
     return;
   if (answer.outcome == Outcome::kFailed)
-    return end(now, *work, {Move::Kind::kFail, answer.error}, out);
+    return end(now, *work, {false, answer.error}, out);
   Job& job = jobs_.at(*work);
   job.has_restarted = job.has_restarted || answer.outcome == Outcome::kAgreed;
   job.deadline = now.boot + kStepTakes;

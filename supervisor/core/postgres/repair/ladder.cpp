@@ -55,7 +55,8 @@ bool Ladder::has_raised(const std::string& name, std::uint64_t value) {
   if (value == 0)
     return false;
   Mark& mark = marks_[name];
-  if (value < std::exchange(mark.last, value) && mark.new_attempts < kMostNewAttempts) {
+  const auto before = std::exchange(mark.last, value);
+  if (value < before && mark.new_attempts < kMostNewAttempts) {
     ++mark.new_attempts;
     mark.best = 0;
   }
@@ -180,11 +181,11 @@ RungCause Ladder::cause() const {
   return *standstill_;
 }
 
-std::optional<RungWait> Ladder::wait() const {
+Obstacle Ladder::wait() const {
   if (!answer_)
-    return NoComparison{};
+    return WorkWait{Awaited::kComparison};
   if (!answer_->obstacle.empty())
-    return PrimaryDoesNotServe{answer_->obstacle};
+    return WorkWait{Awaited::kServingPrimary, "", answer_->obstacle};
   return std::nullopt;
 }
 

@@ -12,6 +12,7 @@
 #include "base/condition_timer.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/interface/reasons/repair.hpp"
+#include "supervisor/core/interface/reasons/work.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
@@ -37,7 +38,7 @@ class Ladder {
   std::optional<Rung> due() const { return due_; }
   // These two are about the rung that is due.
   RungCause cause() const;
-  std::optional<RungWait> wait() const;
+  Obstacle wait() const;
   void climb(const Now& now);
 
   bool has_compared() const { return answer_ && answer_->obstacle.empty(); }

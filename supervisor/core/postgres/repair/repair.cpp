@@ -32,20 +32,6 @@ bool majority_is_healthy(const Now& now, const Observation& observed, bool own_v
   return static_cast<std::size_t>(healthy) >= electorate.majority();
 }
 
-// nullopt: the node of this name does not run as the primary.
-std::optional<NodeId> running_primary(const Observation& observed, const std::string& name) {
-  if (name == observed.config.name)
-    return observed.postgres.role == PostgresRole::kPrimary ? std::optional(observed.self())
-                                                            : std::nullopt;
-  for (const auto& [id, member] : observed.gossip.members()) {
-    const gossip::NodeInfo& info = member.info;
-    if (member.state == gossip::State::kAlive && info.name == name &&
-        info.postgres_role == to_text(PostgresRole::kPrimary))
-      return id;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs) {
@@ -68,7 +54,9 @@ void Repair::rest(const Now& now) {
 }
 
 bool Repair::take(const DataSeen& seen) {
-  return std::exchange(seen_, seen) != seen;
+  const bool is_news = seen != seen_;
+  seen_ = seen;
+  return is_news;
 }
 
 // Empty: there is none, or first aid may still help.
@@ -115,10 +103,8 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
   const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
   needs_operator_ = gives_up ? "clearing and a restart have not helped: " + aid_.gave_up_on() : "";
   for (const Job job : {Job::kDatabase, Job::kMembership}) {
-    if (!has_not_helped(job, observed))
-      continue;
-    if (const std::string why = cause(job, now, observed); !why.empty())
-      needs_operator_ = "its new data fails as well: " + why;
+    if (has_not_helped(job, observed) && is_needed(job, now, observed))
+      needs_operator_ = "its new data fails as well: " + why_needed(job, observed);
   }
 }
 
@@ -145,67 +131,74 @@ bool Repair::takes_down_a_standby() const {
   return is_for_pages() || may_confirm;
 }
 
-// Empty: the job is not due.
-std::string Repair::cause(Job job, const Now& now, const Observation& observed) const {
+bool Repair::is_needed(Job job, const Now& now, const Observation& observed) const {
   if (job == Job::kMembership) {
-    if (!observed.config.damage.empty())
-      return observed.config.damage;
-    return observed.view.own_answers(now) ? "" : seen_.membership.damage;
+    const bool etcd_is_damaged =
+        !observed.view.own_answers(now) && !seen_.membership.damage.empty();
+    return etcd_is_damaged || !observed.config.damage.empty();
   }
   if (job == Job::kFrozen)
-    return aid_.needs_restart();
+    return !aid_.needs_restart().empty();
   if (job == Job::kPages)
-    return pages_are_damaged_ ? "it has damaged pages" : "";
+    return pages_are_damaged_;
   if (observed.state.clones_postgres && observed.config.runs_patroni)
-    return job == Job::kDatabase ? "it has commits that the primary lacks" : "";
-  return is_rung(job) ? report::words(ladder_.cause()) : "";
+    return job == Job::kDatabase;
+  return is_rung(job);
 }
 
-std::string Repair::obstacle(Job job, const Now& now, const Observation& observed) const {
+// Only for the log and `status`.
+std::string Repair::why_needed(Job job, const Observation& observed) const {
+  if (job == Job::kMembership)
+    return observed.config.damage.empty() ? seen_.membership.damage : observed.config.damage;
+  if (job == Job::kPages)
+    return "it has damaged pages";
+  return observed.state.clones_postgres ? "it has commits that the primary lacks"
+                                        : report::words(ladder_.cause());
+}
+
+Obstacle Repair::obstacle(Job job, const Now& now, const Observation& observed) const {
   const NodeState& state = observed.state;
   const EtcdView& view = observed.view;
   const bool membership = job == Job::kMembership;
   const bool busy = observed.stopping || state.leave || state.restore_order() != nullptr ||
                     state.is<life::Bootstrapping>() || state.is<life::Abandoning>();
   if (busy)
-    return "the end of this node's stop, leave, bootstrap or recovery";
+    return WorkWait{Awaited::kEndOfOwnChange};
   if (!(majority_is_healthy(now, observed, !membership) && view.keys_are_current(now)))
-    return "a healthy majority of the voters: without it, the data here may be the last or the "
-           "newest copy";
+    return WorkWait{Awaited::kHealthyMajority};
   if (!seen_.system_id.empty() && seen_.system_id != view.database())
-    return "an operator, because the PostgreSQL data here is not a copy of the cluster's database";
+    return WorkWait{Awaited::kDecisionOnOtherDatabase};
   if (membership && observed.config.shadow)
-    return "evictions, which are in shadow mode";
+    return WorkWait{Awaited::kEndOfShadowMode};
   if (job == Job::kOldCopy || job == Job::kRewind || restarts(job))
-    return "";
+    return std::nullopt;
   const Duration delay =
       repair_delay(now.wall, (membership ? seen_.membership : seen_.database).repairs);
-  return delay == Duration::zero() ? ""
-                                   : "another " + whole_seconds(delay) +
-                                         ", because this is not its first repair. Check the disk";
+  if (delay == Duration::zero())
+    return std::nullopt;
+  return WorkWait{Awaited::kRestBetweenRepairs, "", whole_seconds(delay)};
 }
 
 // Patroni names a leader in /sync only after an election, which a node without all acknowledged
 // commits cannot win.
-std::string Repair::missing_source(Job job, const Observation& observed,
-                                   const record::PatroniCluster& patroni) const {
+Obstacle Repair::missing_source(Job job, const Observation& observed,
+                                const record::PatroniCluster& patroni) const {
   if (!observed.config.runs_patroni)
-    return "";
+    return std::nullopt;
   const std::string& primary = patroni.primary;
   if (job != Job::kMembership && job != Job::kOldCopy && primary == observed.config.name)
-    return "another node to become the primary: until then, the data here is the newest copy";
-  const std::optional<NodeId> source = running_primary(observed, primary);
+    return WorkWait{Awaited::kOtherPrimary};
+  const NodeId source = view_->working_primary(primary);
   if (!source)
-    return "a running primary: without it, the data here may be the last or the newest copy";
+    return WorkWait{Awaited::kRunningPrimary};
   if (patroni.quorum_commit && patroni.sync_primary != primary)
-    return "a primary that is known to have all acknowledged commits";
+    return WorkWait{Awaited::kElectedPrimary};
   // Damaged pages are a request of their own, which Maintenance checks.
   const bool replaces = job == Job::kDatabase || job == Job::kRewind;
   const bool loses_copy = replaces || job == Job::kOldCopy;
-  if (loses_copy && source && !sound_->is_on(*source))
-    return "a primary whose pages are all verified: until then, the data here may be the only "
-           "intact copy";
-  return is_rung(job) && !observed.state.clones_postgres ? report::words(ladder_.wait()) : "";
+  if (loses_copy && source && !sound_->is_on(source))
+    return WorkWait{Awaited::kVerifiedPrimary};
+  return is_rung(job) && !observed.state.clones_postgres ? ladder_.wait() : std::nullopt;
 }
 
 // A job that must wait does not hold up the others.
@@ -215,10 +208,10 @@ bool Repair::is_due(const Now& now, const Observation& observed) {
   job_ = Job::kNone;
   for (const Job job :
        {Job::kMembership, Job::kFrozen, Job::kStuck, Job::kRewind, Job::kDatabase, Job::kPages}) {
-    if (cause(job, now, observed).empty() || has_not_helped(job, observed))
+    if (!is_needed(job, now, observed) || has_not_helped(job, observed))
       continue;
     job_ = job;
-    if (obstacle(job, now, observed).empty())
+    if (!obstacle(job, now, observed))
       break;
   }
   return job_ != Job::kNone;
@@ -231,10 +224,10 @@ void Repair::act(const Now& now, const Observation& observed, Effects& out) {
     return aid_.restart(now, out);
   if (job_ == Job::kMembership) {
     out.warn("this node sets its etcd data and its identity aside, and joins as a new member: " +
-             cause(job_, now, observed));
+             why_needed(job_, observed));
     return out.push(SetMembershipAside{});
   }
-  const std::string why = cause(job_, now, observed);
+  const std::string why = why_needed(job_, observed);
   const bool has_own_commits = ladder_.has_own_commits();
   if (is_rung(job_))
     ladder_.climb(now);
@@ -263,9 +256,9 @@ bool Repair::goes_on(const Now& now, const Observation& observed) const {
 
 void Repair::delete_old_copy(const Now& now, const Observation& observed,
                              const record::PatroniCluster& patroni, Effects& out) const {
-  if (!old_copy_must_go() || !obstacle(Job::kOldCopy, now, observed).empty())
+  if (!old_copy_must_go() || obstacle(Job::kOldCopy, now, observed))
     return;
-  if (!missing_source(Job::kOldCopy, observed, patroni).empty())
+  if (missing_source(Job::kOldCopy, observed, patroni))
     return;
   const bool is_for_clone = !old_copy_must_go_ && !seen_.database_works;
   if (is_for_clone)

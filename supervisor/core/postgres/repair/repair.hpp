@@ -21,7 +21,7 @@ Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs);
 class Repair {
  public:
   // Both must outlive this object.
-  Repair(const health::ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
+  Repair(const ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
 
   bool take(const DataSeen& seen);  // true if it is news
   void take(const Now& now, const ReplicaSeen& seen) { ladder_.take(now, seen); }
@@ -38,11 +38,11 @@ class Repair {
 
   // True if something here must be set aside or restarted. The next five functions speak of that.
   bool is_due(const Now& now, const Observation& observed);
-  std::string obstacle(const Now& now, const Observation& observed) const {
+  Obstacle obstacle(const Now& now, const Observation& observed) const {
     return obstacle(job_, now, observed);
   }
-  std::string missing_source(const Observation& observed,
-                             const record::PatroniCluster& patroni) const {
+  Obstacle missing_source(const Observation& observed,
+                          const record::PatroniCluster& patroni) const {
     return missing_source(job_, observed, patroni);
   }
   // The database works, so it may go only as a healthy standby may.
@@ -80,13 +80,14 @@ class Repair {
   bool is_rung(Job job) const;
   std::string lasting_damage(const Now& now) const;
 
-  std::string cause(Job job, const Now& now, const Observation& observed) const;
-  std::string obstacle(Job job, const Now& now, const Observation& observed) const;
+  bool is_needed(Job job, const Now& now, const Observation& observed) const;
+  std::string why_needed(Job job, const Observation& observed) const;
+  Obstacle obstacle(Job job, const Now& now, const Observation& observed) const;
   bool has_not_helped(Job job, const Observation& observed) const;
-  std::string missing_source(Job job, const Observation& observed,
-                             const record::PatroniCluster& patroni) const;
+  Obstacle missing_source(Job job, const Observation& observed,
+                          const record::PatroniCluster& patroni) const;
 
-  const health::ClusterView* view_;
+  const ClusterView* view_;
   const SoundCopy* sound_;
   DataSeen seen_;
   FirstAid aid_;

@@ -14,10 +14,10 @@ constexpr Duration kAnswerServesFor = minutes(10);
 void SoundCopy::tick(const Now& now, bool needed, Effects& out) {
   if (needed)
     needed_at_ = now.boot;
-  if (needed ? id_ != 0 : id_ == 0 || now.boot - needed_at_ < kAnswerServesFor)
-    return;
-  id_ = needed ? out.random().next() | 1 : 0;
-  out.push(AskForSoundCopy{id_});
+  if (needed && id_ == 0)
+    id_ = out.random().next() | 1;
+  if (now.boot - needed_at_ >= kAnswerServesFor)
+    id_ = 0;
 }
 
 bool SoundCopy::is_on(const NodeId& node) const {
@@ -25,7 +25,7 @@ bool SoundCopy::is_on(const NodeId& node) const {
   if (report == nullptr || !(report->primary || report->streams) || report->damage_id != 0 ||
       report->doubts_pages)
     return false;
-  return contains(report->verified_for, id_) || !report->reads_on_request;
+  return contains(report->verified_for, id_);
 }
 
 bool SoundCopy::is_beside(const NodeId& self) const {

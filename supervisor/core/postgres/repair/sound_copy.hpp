@@ -6,24 +6,26 @@
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/postgres/health/cluster_view.hpp"
+#include "supervisor/core/view/cluster_view.hpp"
 
 namespace fluxpg::supervisor {
 
 class SoundCopy {
  public:
   // `view` must outlive this object.
-  explicit SoundCopy(const health::ClusterView& view) : view_(&view) {}
+  explicit SoundCopy(const ClusterView& view) : view_(&view) {}
 
   // `needed`: a loss waits for the answer.
   void tick(const Now& now, bool needed, Effects& out);
+  // For this node's report. Each node that finds its pages sound repeats it. 0: there is none.
+  std::uint64_t request() const { return id_; }
   // True if this node has the cluster's present data, and all its pages are sound.
   bool is_on(const NodeId& node) const;
   bool is_beside(const NodeId& self) const;
 
  private:
-  const health::ClusterView* view_;
-  std::uint64_t id_ = 0;  // of the request; 0: there is none
+  const ClusterView* view_;
+  std::uint64_t id_ = 0;
   TimePoint needed_at_{};
 };
 

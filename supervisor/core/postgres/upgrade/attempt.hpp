@@ -13,7 +13,7 @@ namespace fluxpg::supervisor {
 class UpgradeAttempt {
  public:
   // Both must outlive this object.
-  UpgradeAttempt(UpgradeState& state, const health::ClusterView& vitals)
+  UpgradeAttempt(UpgradeState& state, const ClusterView& vitals)
       : state_(&state), vitals_(&vitals) {}
 
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
@@ -44,7 +44,7 @@ class UpgradeAttempt {
   etcd::Txn decision(const AgentConfig& config) const;
 
   UpgradeState* state_;
-  const health::ClusterView* vitals_;
+  const ClusterView* vitals_;
   UpgradeStage stage_ = UpgradeStage::kNone;
   TimePoint since_{};
 

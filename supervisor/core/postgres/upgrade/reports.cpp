@@ -6,16 +6,11 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-// A report is repeated every 2 s. A copy may fill the link or the disk, so some can be late.
-constexpr Duration kUpgradeReportLasts = seconds(15);
-
 std::string lack_of(const std::string& name, const UpgradeReport& report,
                     const UpgradeSettings& settings) {
   const std::string major = std::to_string(settings.wanted_major);
   if (report.wanted_major != settings.wanted_major)
     return "POSTGRES_VERSION=" + major + " on " + name;
-  if (report.wanted_major != settings.wanted_major)
-    return "";
   if (!report.has_programs)
     return "an image with PostgreSQL " + major + " on " + name;
   if (!report.is_calm)
@@ -54,29 +49,13 @@ std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now,
   return nodes;
 }
 
-bool UpgradeReports::take(const UpgradeHeard& heard) {
-  const bool is_news = of(heard.node) == nullptr || *of(heard.node) != heard.report;
-  heard_[heard.node] = heard;
-  return is_news;
-}
-
-void UpgradeReports::forget_old(const Now& now) {
-  std::erase_if(heard_, [&now](const auto& entry) {
-    return now.boot - entry.second.at > kUpgradeReportLasts;
-  });
-}
-
-const UpgradeReport* UpgradeReports::of(const NodeId& node) const {
-  const auto found = heard_.find(node);
-  return found == heard_.end() ? nullptr : &found->second.report;
-}
-
-const UpgradeHeard* UpgradeReports::leading() const {
-  const auto found = std::ranges::max_element(
-      heard_, {}, [](const auto& entry) { return entry.second.report.stage; });
-  return found == heard_.end() || found->second.report.stage == UpgradeStage::kNone
-             ? nullptr
-             : &found->second;
+std::optional<UpgradeReports::Leading> UpgradeReports::leading() const {
+  const auto reports = all();
+  const auto found =
+      std::ranges::max_element(reports, {}, [](const auto& each) { return each.second->stage; });
+  if (found == reports.end() || found->second->stage == UpgradeStage::kNone)
+    return std::nullopt;
+  return Leading{found->first, *found->second};
 }
 
 std::string UpgradeReports::obstacle(const Now& now, const Observation& observed,

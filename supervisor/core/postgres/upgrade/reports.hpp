@@ -1,11 +1,12 @@
 // What the nodes, this one included, have said about an upgrade, and whether all are ready for one.
 #pragma once
 
-#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/view/cluster_view.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -20,16 +21,22 @@ std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now,
 
 class UpgradeReports {
  public:
-  // True if it is news.
-  bool take(const UpgradeHeard& heard);
-  void forget_old(const Now& now);
+  // `view` must outlive this object.
+  explicit UpgradeReports(const ClusterView& view) : view_(&view) {}
 
-  const std::map<NodeId, UpgradeHeard>& all() const { return heard_; }
-  const UpgradeReport* of(const NodeId& node) const;  // nullptr: it has said nothing lately
-  // The node whose attempt has come furthest. nullptr: none makes one.
-  const UpgradeHeard* leading() const;
+  struct Leading {
+    NodeId node;
+    const UpgradeReport& report;
+  };
+
+  ClusterView::Parts<UpgradeReport> all() const { return view_->parts<UpgradeReport>(); }
+  // nullptr: it has said nothing lately.
+  const UpgradeReport* of(const NodeId& node) const { return view_->part_of<UpgradeReport>(node); }
+  // The node whose attempt has come furthest. nullopt: none makes one.
+  std::optional<Leading> leading() const;
   UpgradeStage stage() const {
-    return leading() == nullptr ? UpgradeStage::kNone : leading()->report.stage;
+    const auto found = leading();
+    return found ? found->report.stage : UpgradeStage::kNone;
   }
 
   // What an attempt must wait for. Empty: nothing.
@@ -37,7 +44,7 @@ class UpgradeReports {
                        const record::PatroniCluster& cluster) const;
 
  private:
-  std::map<NodeId, UpgradeHeard> heard_;
+  const ClusterView* view_;
 };
 
 }  // namespace fluxpg::supervisor

@@ -21,7 +21,6 @@ void Upgrade::tick(const Now& now, const Observation& observed,
                    const record::PatroniCluster& cluster, Effects& out) {
   if (!observed.config.runs_patroni || !observed.host_known)
     return;
-  state_.reports.forget_old(now);
   const health::Report* own = vitals_->report_of(observed.self());
   works_.set(own != nullptr && own->answers && (own->primary || own->streams), now.boot);
   stopped_.set(observed.host.patroni.is_down(), now.boot);
@@ -30,7 +29,7 @@ void Upgrade::tick(const Now& now, const Observation& observed,
   keep_attempts(now, observed, out);
   attempt_.tick(now, observed, cluster, out);
   tend_data(now, observed, out);
-  announce(now, observed, out);
+  make_report(now, observed);
 }
 
 void Upgrade::forget_cluster() {
@@ -40,7 +39,8 @@ void Upgrade::forget_cluster() {
 
 void Upgrade::follow_database(const Observation& observed, Effects& out) {
   const UpgradeStage stage = state_.reports.stage();
-  if (std::exchange(heard_stage_, stage) != stage && stage >= UpgradeStage::kOpens)
+  const auto stage_before = std::exchange(heard_stage_, stage);
+  if (stage_before != stage && stage >= UpgradeStage::kOpens)
     doubts_database_ = true;
   const std::string& database = observed.view.database();
   if (database.empty() || database == state_.attempts.database)
@@ -55,12 +55,12 @@ void Upgrade::follow_database(const Observation& observed, Effects& out) {
 void Upgrade::keep_attempts(const Now& now, const Observation& observed, Effects& out) {
   UpgradeAttempts& attempts = state_.attempts;
   attempts = merged(attempts, state_.disk.attempts);
-  for (const auto& [node, heard] : state_.reports.all())
-    attempts = merged(attempts, heard.report.attempts);
+  for (const auto& [node, report] : state_.reports.all())
+    attempts = merged(attempts, report->attempts);
 
   // A person who has taken POSTGRES_VERSION back, and then raises it, asks for a new attempt.
   const auto wants_upgrade = [this](const auto& entry) {
-    return entry.second.report.wanted_major > state_.disk.major;
+    return entry.second->wanted_major > state_.disk.major;
   };
   const bool is_unwanted = observed.postgres.role == PostgresRole::kPrimary &&
                            std::ranges::none_of(state_.reports.all(), wants_upgrade);
@@ -136,8 +136,8 @@ void Upgrade::take(const Now& now, const Observation& observed, const UpgradeSte
 }
 
 bool Upgrade::is_second(const Observation& observed) const {
-  const UpgradeHeard* leading = state_.reports.leading();
-  return leading != nullptr && leading->report.second == observed.config.name &&
+  const auto leading = state_.reports.leading();
+  return leading && leading->report.second == observed.config.name &&
          state_.attempts.failure.empty();
 }
 
@@ -232,7 +232,7 @@ bool Upgrade::holds_patroni(const Observation& observed) const {
   return is_outdated(observed) || (state_.disk.system_id.empty() && pauses_cluster());
 }
 
-void Upgrade::announce(const Now& now, const Observation& observed, Effects& out) {
+void Upgrade::make_report(const Now& now, const Observation& observed) {
   const UpgradeSettings& settings = observed.config.upgrade;
   const UpgradeDiskSeen& disk = state_.disk;
   UpgradeReport report;
@@ -253,9 +253,8 @@ void Upgrade::announce(const Now& now, const Observation& observed, Effects& out
   if (report.stage >= UpgradeStage::kNotes)
     report.second = attempt_.second();
   report.refusal = attempt_.refusal();
-  state_.reports.take({observed.self(), now.boot, report});
-  if (std::exchange(announced_, report) != report)
-    out.push(AnnounceUpgrade{std::move(report)});
+  if (report_ || report != UpgradeReport{})
+    report_ = std::move(report);
 }
 
 }  // namespace fluxpg::supervisor

@@ -13,15 +13,14 @@ namespace fluxpg::supervisor {
 class Upgrade {
  public:
   // `vitals` must outlive this object.
-  Upgrade(const UpgradeSettings& settings, const health::ClusterView& vitals) : vitals_(&vitals) {
+  Upgrade(const UpgradeSettings& settings, const ClusterView& vitals) : vitals_(&vitals) {
     state_.disk = settings.disk;
   }
   Upgrade(const Upgrade&) = delete;
   Upgrade& operator=(const Upgrade&) = delete;
 
-  // These two return true if it is news.
+  // True if it is news.
   bool take(const UpgradeDiskSeen& seen) { return std::exchange(state_.disk, seen) != seen; }
-  bool take(const UpgradeHeard& heard) { return state_.reports.take(heard); }
   void take(const UpgradeOrdered& order);
   void take(const Now& now, const Observation& observed, const UpgradeStepEnded& ended,
             Effects& out);
@@ -33,6 +32,8 @@ class Upgrade {
             Effects& out);
   void forget_cluster();
 
+  std::optional<UpgradeReport> report() const { return report_; }  // as of the last tick
+  UpgradeStage stage() const { return state_.reports.stage(); }    // of any node's attempt
   UpgradeStage own_stage() const { return attempt_.stage(); }
   // True while some primary is down for an upgrade. It is not sick then, and no node needs a
   // repair.
@@ -56,12 +57,12 @@ class Upgrade {
   void fetch(const Observation& observed, Effects& out);
   bool is_outdated(const Observation& observed) const;
   void retire(const Now& now, const Observation& observed, Effects& out);
-  void announce(const Now& now, const Observation& observed, Effects& out);
+  void make_report(const Now& now, const Observation& observed);
 
-  const health::ClusterView* vitals_;
-  UpgradeState state_;
+  const ClusterView* vitals_;
+  UpgradeState state_{*vitals_};
   UpgradeAttempt attempt_{state_, *vitals_};
-  UpgradeReport announced_;
+  std::optional<UpgradeReport> report_;
   UpgradeStage heard_stage_ = UpgradeStage::kNone;
   bool doubts_database_ = false;
   ConditionTimer works_;

@@ -12,6 +12,8 @@
 namespace fluxpg::supervisor {
 
 struct UpgradeState {
+  explicit UpgradeState(const ClusterView& view) : reports(view) {}
+
   UpgradeDiskSeen disk;
   std::optional<UpgradeStep> running;
   UpgradeAttempts attempts;

@@ -36,10 +36,10 @@ std::uint32_t major_of_cluster(const Observation& observed, const UpgradeState& 
   if (state.disk.major != 0 && state.disk.system_id == observed.view.database())
     return state.disk.major;
   std::uint32_t major = 0;
-  for (const auto& [node, heard] : state.reports.all()) {
+  for (const auto& [node, report] : state.reports.all()) {
     const gossip::NodeInfo* info = observed.info(node);
     if (info != nullptr && info->system_id == observed.view.database())
-      major = std::max(major, heard.report.major);
+      major = std::max(major, report->major);
   }
   return major;
 }
@@ -86,26 +86,25 @@ void Upgrade::describe(const Now& now, const Observation& observed,
              out.self_name + " has the data from before the upgrade, and will clone the primary"});
   }
 
-  const UpgradeHeard* leading = state_.reports.leading();
-  if (leading == nullptr &&
-      (out.postgres_major == 0 || settings.wanted_major <= out.postgres_major))
+  const auto leading = state_.reports.leading();
+  if (!leading && (out.postgres_major == 0 || settings.wanted_major <= out.postgres_major))
     return;
-  out.upgrade = {leading == nullptr ? settings.wanted_major : leading->report.wanted_major,
+  out.upgrade = {!leading ? settings.wanted_major : leading->report.wanted_major,
                  state_.reports.stage(), "", ""};
   const std::string wanted = "PostgreSQL " + std::to_string(out.upgrade->to);
   std::string progress, refusal;
-  for (const auto& [node, heard] : state_.reports.all()) {
-    if (!heard.report.progress.empty())
-      progress = ": " + heard.report.progress;
-    if (!heard.report.refusal.empty())
-      refusal = heard.report.refusal;
+  for (const auto& [node, report] : state_.reports.all()) {
+    if (!report->progress.empty())
+      progress = ": " + report->progress;
+    if (!report->refusal.empty())
+      refusal = report->refusal;
   }
   if (!refusal.empty())
     out.warn("upgrade-refused", "", "the upgrade to " + wanted + " does not begin: " + refusal);
   if (pauses_cluster())
     tell_of_pause(wanted, out);
 
-  if (leading != nullptr) {
+  if (leading) {
     out.upgrade->second = leading->report.second;
     out.upgrade->step = "upgrading to " + wanted + ": " +
                         upgrade_step_of(observed.name_of(leading->node), leading->report);

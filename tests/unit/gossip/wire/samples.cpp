@@ -230,6 +230,7 @@ std::vector<std::pair<std::string, Message>> fixed_messages() {
       {"founding-start", verdict::FoundingStart{plan}},
       {"status-line", StatusLine{nonce, 2, R"({"verb":"status"})"}},
       {"bulletin", Bulletin{a, "vitals", "{}", 6000}},
+      {"bulletin_of_cluster", Bulletin{a, "vitals", "{}", 6000, ClusterId{0xc1}}},
       {"sync-of-a-survivor", Sync{a, false, {survivor}, {}}},
       {"list-request", ListRequest{a}},
       {"list-copy", ListCopy{"server1", {{"198.18.0.11", wall_from_unix_ms(1793443200123)}, {"198.18.0.12", {}}}, 3}},

@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "supervisor/cli/global_options.hpp"
-#include "supervisor/daemon/status/status_socket.hpp"
+#include "supervisor/daemon/output/status/status_socket.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "gossip/wire/codec.hpp"
-#include "supervisor/daemon/status/status_messages.hpp"
+#include "supervisor/daemon/output/status/status_messages.hpp"
 #include "tests/unit/gossip/net/station.hpp"
 
 namespace fluxpg::cli {

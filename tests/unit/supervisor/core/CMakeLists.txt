@@ -9,9 +9,11 @@ fluxpg_test(supervisor_test quick LINK fluxpg_agent SOURCES agent/agent_test.cpp
   postgres/database/database_setup_test.cpp interface/life_cycle_test.cpp postgres/database/patroni_defaults_test.cpp etcd/membership/planner_test.cpp etcd/recovery/recovery_test.cpp etcd/recovery/rejoin_test.cpp
   etcd/membership/remover_lease_test.cpp postgres/repair/repair_test.cpp postgres/repair/first_aid_test.cpp
   postgres/repair/ladder_test.cpp observation/eligibility_test.cpp etcd/membership/seats_test.cpp postgres/failover/departures_test.cpp
-  postgres/repair/room_keeper_test.cpp postgres/health/ports_test.cpp
-  postgres/health/dumps_test.cpp postgres/repair/way_back_test.cpp
-  postgres/health/budget_test.cpp postgres/database/own_name_test.cpp postgres/database/patroni_standing_test.cpp postgres/maintenance/maintenance_test.cpp
+  postgres/disk/room_keeper_test.cpp postgres/health/ports_test.cpp
+  postgres/disk/dumps_test.cpp postgres/disk/way_back_test.cpp
+  postgres/disk/disk_keeper_test.cpp postgres/health/page_mending_test.cpp postgres/variables/passwords_test.cpp
+  view/own_report_test.cpp view/slots_test.cpp postgres/routing_test.cpp
+  postgres/disk/budget_test.cpp postgres/database/own_name_test.cpp postgres/database/patroni_standing_test.cpp postgres/maintenance/maintenance_test.cpp
   postgres/maintenance/placement_test.cpp postgres/health/traffic_meter_test.cpp postgres/health/own_cores_test.cpp
   postgres/health/diagnosis_test.cpp postgres/database/database_test.cpp etcd/bootstrap/restarted_founder_test.cpp etcd/recovery/restore_test.cpp agent/small_parts_test.cpp
   etcd/recovery/survivor_survey_test.cpp etcd/recovery/certainty_test.cpp etcd/member/healed_cut_test.cpp

@@ -306,5 +306,12 @@ TEST(NodeThatLeft, StaysStoppedAfterRestart) {
   EXPECT_EQ(seen.leave->state, LeaveView::State::kLeft);
 }
 
+TEST(Agent, CopyOfThisNodeCannotSpeakForIt) {
+  test::CoreFixture core;
+  Agent agent(core.config, core.signing, core.persistent, core.now);
+  agent.handle(core.now, ReportHeard{core.signing.id(), health::Report{}});
+  EXPECT_EQ(agent.view().report_of(core.signing.id()), nullptr);
+}
+
 }  // namespace
 }  // namespace fluxpg::supervisor::test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/etcd/etcd_process.hpp"
+#include "supervisor/daemon/performers/etcd/etcd_process.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::daemon {

@@ -51,12 +51,12 @@ TEST_F(LeaveTest, FollowerSavesConsentAtOnce) {
   EXPECT_TRUE(saved[0].state.consents());
 }
 
-TEST_F(LeaveTest, IsRefusedWithTwoVotersOrWithoutCluster) {
-  use_voters(2);
+TEST_F(LeaveTest, IsRefusedForTheOnlyVoterOrWithoutCluster) {
+  use_voters(1);
   begin();
   EXPECT_EQ(stage(), std::nullopt);
   EXPECT_EQ(leave.view(core->persistent)->state, LeaveView::State::kRefused);
-  EXPECT_NE(detail().find("only 2 voters"), std::string::npos);
+  EXPECT_NE(detail().find("the only voter"), std::string::npos);
   core->view = EtcdView("app", 10);  // nothing was read of any etcd
   core->persistent.life = life::Unattached{};
   begin();
@@ -64,10 +64,10 @@ TEST_F(LeaveTest, IsRefusedWithTwoVotersOrWithoutCluster) {
   EXPECT_NE(detail().find("no cluster"), std::string::npos);
 }
 
-TEST_F(LeaveTest, IsRefusedIfOtherVoterLeftFirst) {
+TEST_F(LeaveTest, IsRefusedIfOtherVotersLeftFirst) {
   begin();
   tick();
-  core->etcd.members.pop_back();
+  core->etcd.members.resize(1);
   later();
   EXPECT_EQ(stage(), std::nullopt);
   EXPECT_EQ(leave.view(core->persistent)->state, LeaveView::State::kRefused);

@@ -85,14 +85,6 @@ TEST(Seats, NobodyStepsDownBesideADeadVoter) {
   EXPECT_EQ(who_steps_down(input), "nobody");
 }
 
-TEST(Seats, NothingMovesBesideAnOlderRelease) {
-  PlanInput input = seated(1, {kGood, kExtra, kExtra});
-  input.has_older_release = true;
-  EXPECT_EQ(who_steps_down(input), "nobody");
-  input.instances = 3;
-  EXPECT_FALSE(has_seat_for(kGood, true, input, {}));
-}
-
 TEST(Seats, UnreachableNodeGetsOnlyTheLastSeat) {
   EXPECT_TRUE(has_seat_for(Standing::kUnreachable, true, seated(3, {kGood, kGood}), {}));
   EXPECT_FALSE(has_seat_for(Standing::kUnreachable, true, seated(3, {kGood}), {}));

@@ -128,7 +128,7 @@ TEST_F(SickPrimary, ReportAboutAnotherNodeChangesNothing) {
   EXPECT_TRUE(ended.empty());
 }
 
-TEST_F(SickPrimary, StaysWithExpiryAPauseOrAnOlderRelease) {
+TEST_F(SickPrimary, StaysWithExpiryOrAPause) {
   const auto stays_because = [this](const std::string& why) {
     EXPECT_FALSE(next_is_replaced());
     EXPECT_EQ(problem(), "the sick primary n3 is not replaced: " + why);
@@ -141,9 +141,6 @@ TEST_F(SickPrimary, StaysWithExpiryAPauseOrAnOlderRelease) {
   etcd().keys.erase(record::paused_key("app"));
   etcd().put("/service/app/config", R"({"synchronous_mode":"quorum","pause":true})");
   stays_because("Patroni is paused");
-  etcd().put("/service/app/config", R"({"synchronous_mode":"quorum"})");
-  older = true;
-  stays_because("a node runs an older release");
   EXPECT_TRUE(ended.empty());
 }
 
@@ -220,14 +217,6 @@ TEST_F(FiveNodes, AllMustPromiseIfOneConfirmsACommit) {
   leads("n3", "n1,n2,n4,n5", 3);
   for (const int node : {2, 4}) promises(node, leader_revision());
   run(seconds(10));
-  EXPECT_NE(leader_revision(), 0);
-}
-
-TEST_F(FiveNodes, OlderReleaseLeavesItToPatroni) {
-  older = true;
-  etcd().put("/service/app/members/n2", member("n2", "replica"));
-  promises(4, leader_revision());
-  run(seconds(40));
   EXPECT_NE(leader_revision(), 0);
 }
 

@@ -21,7 +21,7 @@ struct FailoverTest : ::testing::Test {
   }
 
   std::string member(const std::string& name, const std::string& role) const {
-    return R"({"conn_url":"postgres://)" + name + R"(:5432/postgres","role":")" + role + (older ? R"("})" : R"(","knows_absent":true})");
+    return R"({"conn_url":"postgres://)" + name + R"(:5432/postgres","role":")" + role + R"("})";
   }
   Etcd& etcd() { return core.etcd; }
   void leads(const std::string& node, const std::string& standbys, int quorum = 1) {
@@ -64,7 +64,6 @@ struct FailoverTest : ::testing::Test {
     }
   }
 
-  bool older = false;
   CoreFixture core;
   Failover failover;
   bool primarys_etcd_answers = false;

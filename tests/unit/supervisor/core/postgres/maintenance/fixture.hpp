@@ -40,12 +40,11 @@ class MaintenanceFixture : public ::testing::Test {
         said.primary = node == primary;
         said.received = said.replayed = 1 << 30;
         said.streams = !said.primary;
-        said.reads_on_request = true;
         said.verified_for = {asked};
         change(node, said);
-        judge.take({test::node_id(node), core.now.boot, said});
+        view.take(core.now.boot, {test::node_id(node), std::optional(said)});
       }
-      judge.verdict(core.now, test::node_id(1), core.config, core.out);
+      judge.verdict(core.now.boot, core.config.sick_after, core.out);
     };
   }
 
@@ -54,19 +53,22 @@ class MaintenanceFixture : public ::testing::Test {
       core.read();
       core.liveness.note(node_id(2), core.now.boot);
       if (third_vouches) core.liveness.note(node_id(3), core.now.boot);
+      view.advance(core.now.boot);
+      view.meet({}, nodes_of(core.observed()), false);
       each_step();
       work.look_after_node(core.now, core.observed(), patroni_is_silent, core.out);
       work.tick(core.now, core.observed(), leaves, core.out);
       sound.tick(core.now, work.repair().needs_sound_copy(), core.out);
-      for (const AskForSoundCopy& request : core.done<AskForSoundCopy>()) asked = request.id;
+      asked = sound.request();
       if (!core.done<CompareWal>().empty()) work.repair().take(core.now, comparison);
       for (bool asks = true; asks;) asks = answer();
     }
   }
 
   CoreFixture core{3};
-  Judge judge;
-  SoundCopy sound{judge.view()};
+  ClusterView view{node_id(1)};
+  Judge judge{view};
+  SoundCopy sound{view};
   Maintenance work{judge, sound};
   std::uint64_t asked = 0;               // for a sound copy
   std::map<std::string, bool> standbys;  // as the primary tells them

@@ -32,15 +32,14 @@ class PlannedWork : public test::MaintenanceFixture {
 
 TEST_F(PlannedWork, StandbysRestartBeforeAndAfterThePrimary) {
   order(Work::kRestart);
+  run(seconds(3));
+  EXPECT_EQ(work.report(), WorkReport{Work::kRestart});
   std::string all;
   for (int step = 0; step < 6; ++step) all += moves(), patroni_says(Answered::kAgreed);
   EXPECT_EQ(all, "restart n1 restart n3 restart n2 restart n1? restart n3? ");
   EXPECT_EQ(progress(), "PostgreSQL has restarted, and all standbys stream.");
   EXPECT_FALSE(turn_is_taken());
-  const auto announced = core.done<AnnounceWork>();
-  ASSERT_EQ(announced.size(), 2U);
-  EXPECT_EQ(announced[0].work, Work::kRestart);
-  EXPECT_EQ(announced[1].work, std::nullopt);
+  EXPECT_FALSE(work.report());
 }
 
 TEST_F(PlannedWork, LaterPendingRestartTouchesOnlyItsNodes) {
@@ -71,10 +70,10 @@ TEST_F(PlannedWork, ServerWithoutModuleRestartsAloneAndOnce) {
 }
 
 TEST_F(PlannedWork, WaitsForTheTurn) {
-  core.etcd.put(record::maintenance_lock_key("app"), to_text(test::node_id(3)));  // as 0.2.0 writes it
+  core.etcd.put(record::maintenance_lock_key("app"), to_text(test::node_id(3)) + " repair n3");
   order(Work::kSwitchover);
   EXPECT_EQ(moves(), "");
-  EXPECT_EQ(progress(), "Waiting for the maintenance lock, which another node has for a repair.");
+  EXPECT_EQ(progress(), "Waiting for the maintenance lock, which n3 has for: repair.");
   core.etcd.keys.erase(record::maintenance_lock_key("app"));
   EXPECT_EQ(moves(), "n2 to n1 ");
 }
@@ -128,17 +127,6 @@ TEST_F(PlannedWork, BothPausesHoldIt) {
   EXPECT_EQ(moves(seconds(20)), "");
   core.etcd.put("/service/app/config", "{}");
   EXPECT_EQ(moves(seconds(20)).substr(0, 9), "programs ");
-}
-
-TEST_F(PlannedWork, WaitsForUpdateOfTooOldNode) {
-  gossip::NodeInfo info = core.member_info(3);
-  info.version = "0.3.0+358753f";
-  core.hears(info);
-  order(Work::kRestart);
-  EXPECT_EQ(moves(seconds(10)), "");
-  info.version = "0.4.0+d7314cc";
-  core.hears(info);
-  EXPECT_EQ(moves(seconds(6)).substr(0, 8), "restart ");
 }
 
 TEST_F(PlannedWork, NewLeaderStopsTheMove) {

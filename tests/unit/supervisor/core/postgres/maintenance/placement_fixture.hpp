@@ -22,6 +22,11 @@ class PlacementFixture : public MaintenanceFixture {
   }
   // Patroni refuses the switchover, so that n1 stays the primary.
   void refuse() { work.take(core.now, PatroniAnswered{PatroniAnswered::Outcome::kFailed, "no"}, core.out); }
+  bool asks_for_obstacles() {
+    core.done<FindMoveObstacle>();
+    run(seconds(2));
+    return !core.done<FindMoveObstacle>().empty();
+  }
   bool rests() const { return core.etcd.keys.contains(record::moved_key("app")); }
 
   NodeStatus status() const {
@@ -51,9 +56,10 @@ class PlacementFixture : public MaintenanceFixture {
       for (std::uint8_t other = 1; other <= 3; ++other) {
         if (other != node) said.round_trips_ms[info_of(other).name] = round_trip(std::min(node, other), std::max(node, other));
       }
-      if (reports(node, said)) work.placement().take(PlacementHeard{node_id(node), core.now.boot, said, local_transactions[node]});
+      if (reports(node, said)) view.take(core.now.boot, {node_id(node), std::optional(said)});
+      view.take(core.now.boot, {node_id(node), std::optional(LocalReads{.oldest_local_transaction = local_transactions[node]})});
     }
-    if (obstacle) work.placement().take(SessionsSeen{core.now.boot, *obstacle});
+    if (obstacle) work.placement().take(MoveObstacleSeen{core.now.boot, *obstacle});
     if (core.etcd.revision != read_revision_) {
       read_revision_ = core.etcd.revision;
       patroni_ = {};

@@ -131,10 +131,10 @@ TEST_F(PrimarysPlace, UnfitNodeIsNoCandidate) {
   EXPECT_TRUE(status().doing.empty());
 }
 
-TEST_F(PrimarysPlace, WaitsForUpdateOfOlderNode) {
+TEST_F(PrimarysPlace, WaitsForTheRoundTripsOfEachNode) {
   reports = [](std::uint8_t node, auto&) { return node != 3; };
   EXPECT_EQ(moves(minutes(12)), "");
-  EXPECT_THAT(waits_for(), HasSubstr("the update of n3"));
+  EXPECT_THAT(waits_for(), HasSubstr("the round trips of n3"));
 }
 
 TEST_F(PrimarysPlace, AllNodesMustHaveOneSetting) {
@@ -206,13 +206,13 @@ TEST_F(PrimarysPlace, ObstaclesMustBeFresh) {
   run(minutes(9));
   obstacle.reset();
   EXPECT_EQ(moves(minutes(3)), "");
-  EXPECT_TRUE(status().awaits_calm);
+  EXPECT_TRUE(asks_for_obstacles());
   obstacle = "";
   EXPECT_EQ(moves(seconds(5)), "n1 to n2");
 }
 
 TEST_F(PrimarysPlace, ObstacleAtTheLastMomentCostsNoRest) {
-  before_write = [this] { work.placement().take(SessionsSeen{core.now.boot, *(obstacle = "a lock")}); };
+  before_write = [this] { work.placement().take(MoveObstacleSeen{core.now.boot, *(obstacle = "a lock")}); };
   EXPECT_EQ(moves(minutes(11)), "");
   EXPECT_EQ(waits_for(), "a lock");
   EXPECT_FALSE(turn_is_taken());
@@ -269,7 +269,7 @@ TEST_F(PrimarysPlace, RestOutlastsTheDaemon) {
   work = Maintenance(judge, sound);
   EXPECT_EQ(moves(minutes(29)), "");
   EXPECT_THAT(waits_for(), HasSubstr("rest after the last switchover"));
-  EXPECT_FALSE(status().awaits_calm);
+  EXPECT_FALSE(asks_for_obstacles());
   EXPECT_EQ(moves(minutes(2)), "n1 to n2");
 }
 

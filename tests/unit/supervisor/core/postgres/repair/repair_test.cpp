@@ -74,9 +74,14 @@ TEST_F(RepairTest, NeedsPrimaryThatSyncNames) {
 TEST_F(RepairTest, LeaderKeepsItsDatabase) {
   leads("n1", "n1");
   core.postgres.role = PostgresRole::kPrimary;
+  gossip::NodeInfo own = core.member_info(1);
+  own.postgres_role = "primary";
+  core.announces(own);
   core.persistent.clones_postgres = true;
   EXPECT_EQ(attempt(), "");
   damage_only_etcd();
+  takes_sessions = true;
+  of_primary = [](auto& said) { said.primary = false; };
   EXPECT_EQ(attempt(), "membership");
 }
 
@@ -194,10 +199,12 @@ TEST_F(RepairTest, PrimaryMustHaveReadItsPagesAndFoundThemSound) {
   EXPECT_EQ(attempt(), "") << "it has read them for an earlier request";
   of_primary = [](auto& said) { said.doubts_pages = true; };
   EXPECT_EQ(attempt(), "");
-  of_primary = [](auto& said) { said.reads_on_request = false, said.damage_id = 7; };
+  of_primary = [](auto& said) { said.damage_id = 7; };
   EXPECT_EQ(attempt(), "");
-  of_primary = [](auto& said) { said.reads_on_request = false, said.verified_for = {}; };
-  EXPECT_EQ(attempt(), "database") << "a primary of 0.3.0 never answers the request";
+  of_primary = [](auto& said) { said.verified_for = {}; };
+  EXPECT_EQ(attempt(), "");
+  of_primary = [](auto&) {};
+  EXPECT_EQ(attempt(), "database");
 }
 
 TEST_F(RepairTest, ErrorsAloneProveNothing) {

@@ -1,0 +1,96 @@
+// The rules that keep a running database working, and the report that this node makes of them.
+#pragma once
+
+#include <optional>
+
+#include "supervisor/core/observation/observer.hpp"
+#include "supervisor/core/postgres/database/database.hpp"
+#include "supervisor/core/postgres/disk/disk_keeper.hpp"
+#include "supervisor/core/postgres/disk/nightly_dumps.hpp"
+#include "supervisor/core/postgres/health/own_cores.hpp"
+#include "supervisor/core/postgres/health/page_mending.hpp"
+#include "supervisor/core/postgres/routing/pool.hpp"
+#include "supervisor/core/postgres/routing/routing.hpp"
+#include "supervisor/core/postgres/upgrade/upgrade.hpp"
+#include "supervisor/core/postgres/variables/variable_changes.hpp"
+#include "supervisor/core/view/own_report.hpp"
+
+namespace fluxpg::supervisor {
+
+class Upkeep {
+ public:
+  // The other parts of the agent. They must outlive this object.
+  struct Neighbours {
+    const Observer& observer;
+    const AgentConfig& config;
+    ClusterView& view;
+    SoundCopy& sound;
+    Maintenance& work;
+    const Database& database;
+    const Upgrade& upgrade;
+    Effects& out;
+  };
+  explicit Upkeep(const Neighbours& neighbours) : with_(neighbours) {}
+
+  // Puts a part of this node's report into the view, and tells the other nodes.
+  void publish(const Now& now, const ReportPart& part);
+  // A RouteReport has changed, so the next route() cannot wait.
+  void note_route_news() { route_has_news_ = true; }
+
+  // These return true if a step is due.
+  bool take(const Now& now, const PartMeasured& measured);
+  bool take(const Now& now, const ServerExamined& examined);
+  bool take(const Now& now, const DiagnosisSeen& seen);
+  bool take(const Now& now, const PagesSeen& seen);
+  bool take(const Now& now, const IndexRebuildEnded& ended);
+  bool take(const Now& now, const DiskSeen& seen);
+  bool take(const Now& now, const WalHoldersSeen& seen);
+  bool take(const Now& now, const WalFreed& freed);
+  bool take(const Now& now, const DumpTaskEnded& ended);
+  bool take(const Now& now, const BackupsReported& backups);
+  bool take(const Now& now, const VariablesRead& read);
+  bool take(const Now& now, const RolesSeen& seen);
+  bool take(const Now& now, const RolesChanged& changed);
+  bool take(const Now& now, const SettingsSeen& seen);
+  bool take(const Now& now, const ServerSeen& seen);
+  bool take(const Now& now, const PrimaryWillStop& stop);
+  bool take(const Now& now, const PoolDrained& drained);
+  bool take(const Now& now, const PoolSeen& seen);
+  bool take(const Now& now, const RouterSeen& seen);
+  bool take(const Now& now, const ConnectionsSeen& seen);
+  bool take(const Now& now, const TrafficSeen& seen);
+
+  // Call this in each step, and tick() once a second.
+  LeaderWatch route(const Now& now, const Observation& observed);
+  void tick(const Now& now, const Observation& observed);
+  TimePoint next_deadline() const { return routing_.next_deadline(); }
+
+  bool needs_sound_copy() const { return disk_.needs_sound_copy(); }
+  void describe(const Now& now, NodeStatus& status) const;
+
+ private:
+  void publish_vitals(const Now& now);
+  void share_cores(const Now& now);
+  ToolReport backups() const;
+
+  Neighbours with_;
+  OwnReport report_{with_.view.self()};
+
+  health::Findings findings_;
+  std::optional<health::Report> examined_;  // what follows from them
+  bool control_file_is_damaged_ = false;
+  ToolReport backups_;
+  health::OwnCores cores_;
+  std::optional<bool> shares_cores_;
+
+  PageMending pages_{with_.view};
+  DiskKeeper disk_{with_.view, with_.sound};
+  NightlyDumps dumps_{with_.view, with_.config.dumps};
+  VariableChanges variables_{with_.view, with_.work};
+  Routing routing_{with_.view, with_.config};
+  Pool pool_{with_.view, with_.config};
+  bool routes_ = false;  // false: no probe watches a PostgreSQL
+  bool route_has_news_ = false;
+};
+
+}  // namespace fluxpg::supervisor

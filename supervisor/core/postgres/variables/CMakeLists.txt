@@ -1,0 +1,2 @@
+fluxpg_module(fluxpg_variables agreement.cpp passwords.cpp secret_change.cpp variable_changes.cpp)
+target_link_libraries(fluxpg_variables PUBLIC fluxpg_maintenance)

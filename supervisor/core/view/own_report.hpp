@@ -1,0 +1,49 @@
+// Tells the other nodes this node's report: news at once, and everything again and again.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "supervisor/core/interface/bulletin_pace.hpp"
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/view/nodes.hpp"
+
+namespace fluxpg::supervisor {
+
+class OwnReport {
+ public:
+  explicit OwnReport(const NodeId& self) : self_(self) {}
+
+  void set(TimePoint now, const ReportPart& part, Effects& out);
+  // Call these once a second. Nodes of another cluster are told, too, so that they know it.
+  void meet(TimePoint now, ClusterId cluster, std::vector<NodeView> nodes);
+  void repeat(TimePoint now, Effects& out);
+
+ private:
+  struct Own {
+    ReportPart part;
+    TimePoint news_at{};
+  };
+  struct Sent {
+    TimePoint at{};
+    Duration pause{};
+  };
+  struct Reader {
+    NodeView node;
+    std::int64_t turn = 0;
+    TimePoint since{};
+    std::map<std::size_t, Sent> sent;  // by the index of the part
+  };
+
+  Pace pace_for(TimePoint now, const Reader& reader, const Own& own) const;
+  template <class IsDue>
+  void send(TimePoint now, const Own& own, IsDue is_due, Effects& out);
+
+  NodeId self_;
+  ClusterId cluster_;
+  bool decides_ = false;
+  std::map<NodeId, Reader> readers_;
+  std::map<std::size_t, Own> parts_;  // by their index
+};
+
+}  // namespace fluxpg::supervisor

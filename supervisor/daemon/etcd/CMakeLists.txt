@@ -1,2 +1,0 @@
-fluxpg_module(fluxpg_etcd_process damaged_files.cpp etcd_config.cpp etcd_process.cpp etcd_restore.cpp)
-target_link_libraries(fluxpg_etcd_process PUBLIC fluxpg_os PRIVATE fluxpg_render nlohmann_json::nlohmann_json)

@@ -1,0 +1,62 @@
+// Finds this node's damaged pages. It reads all files slowly, and at full speed after a wrong
+// checksum here or on another node.
+//
+// A page may be half written, and after a crash it may wait in memory for its next write. So it
+// counts as damaged only if a checkpoint has left it as it was.
+#pragma once
+
+#include <map>
+
+#include "supervisor/daemon/clients/sql_session.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
+#include "supervisor/daemon/probes/disk/page_walk.hpp"
+#include "supervisor/daemon/probes/probe.hpp"
+
+namespace fluxpg::daemon {
+
+class PageChecker {
+ public:
+  explicit PageChecker(const ProbeContext& around);
+  // Call it once a second. The agent gets a PagesSeen.
+  void look();
+
+ private:
+  struct Suspect {
+    BadPage page;
+    std::uint64_t seen_at = 0;  // the position in the WAL
+    bool damaged = false;
+    std::string table = {};  // empty: not looked up yet
+    bool is_index = false;
+  };
+
+  TimePoint now() const { return around_.context.now().boot; }
+  void read_on();
+  void tell_agent() const;
+  void load();
+  void save();
+  void begin_search();
+  void walk_slowly();
+  void search();
+  void suspect(const std::vector<BadPage>& pages);
+  void examine_suspects();
+  void read_again(std::uint64_t written_up_to);
+  void take_again(const std::string& path, const PagesRead& again, std::uint64_t written_up_to);
+  void look_up_table(const std::string& path);
+
+  const ProbeContext& around_;
+  BackgroundTask reading_, rereading_, saving_;
+  SqlSession session_;
+  std::optional<SqlSession> of_table_;
+  PageWalk slow_;
+  double credit_ = 0;  // bytes that the slow walk may read
+  TimePoint walked_at_{}, save_at_{};
+  std::optional<PageWalk> search_;
+  std::vector<std::uint64_t> searches_for_, searched_for_;  // the damage of any node
+  // Sample::checksum_failed, when the last search began and ended.
+  std::string failure_, handled_failure_;
+  TimePoint search_began_{}, search_again_at_{};
+  std::map<std::string, Suspect> suspects_;  // by file
+  bool loaded_ = false, examines_ = false;
+};
+
+}  // namespace fluxpg::daemon

@@ -1,0 +1,108 @@
+#include "supervisor/daemon/probes/network/tcp_connections.hpp"
+
+#include <arpa/inet.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
+#include <netinet/tcp.h>
+#include <pwd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <string_view>
+
+namespace fluxpg::daemon {
+
+namespace {
+
+// The kernel's structures grow at their end, so `bytes` may be shorter or longer.
+template <class T>
+T netlink_part(std::string_view bytes) {
+  T part{};
+  std::memcpy(&part, bytes.data(), std::min(sizeof(T), bytes.size()));
+  return part;
+}
+
+std::string_view netlink_rest(std::string_view bytes, std::size_t size) {
+  return bytes.substr(std::min(bytes.size(), (size + 3) / 4 * 4));
+}
+
+uid_t id_of_user(const char* name) {
+  constexpr auto kOwnsNothing = static_cast<uid_t>(-1);
+  const passwd* user = ::getpwnam(name);
+  return user == nullptr ? kOwnsNothing : user->pw_uid;
+}
+
+// `user` has opened or accepted the connection.
+TcpConnection::Owner owner_of(uid_t user) {
+  static const uid_t kOfHaproxy = id_of_user("haproxy");
+  static const uid_t kOfPool = id_of_user("pgbouncer");
+  if (user == kOfHaproxy)
+    return TcpConnection::Owner::kHaproxy;
+  return user == kOfPool ? TcpConnection::Owner::kPool : TcpConnection::Owner::kOther;
+}
+
+TcpConnection connection_from(std::string_view message) {
+  const auto socket = netlink_part<inet_diag_msg>(message);
+  std::array<char, INET_ADDRSTRLEN> address{};
+  ::inet_ntop(AF_INET, &socket.id.idiag_dst[0], address.data(), address.size());
+  TcpConnection connection{ntohs(socket.id.idiag_sport),
+                           {address.data(), ntohs(socket.id.idiag_dport)},
+                           owner_of(socket.idiag_uid)};
+  for (std::string_view rest = netlink_rest(message, sizeof(socket));
+       rest.size() > sizeof(nlattr);) {
+    const auto attribute = netlink_part<nlattr>(rest);
+    if (attribute.nla_type == INET_DIAG_INFO)
+      connection.silence = silence_from(netlink_part<tcp_info>(rest.substr(sizeof(nlattr))));
+    rest = netlink_rest(rest, std::max<std::size_t>(attribute.nla_len, sizeof(nlattr)));
+  }
+  return connection;
+}
+
+// Returns errno, or 0. The kernel makes each part of its answer while it is read, so nothing waits.
+int ask_for_connections(int link, std::vector<TcpConnection>& all) {
+  struct Request {
+    nlmsghdr header;
+    inet_diag_req_v2 body;
+  };
+  const Request request{
+      {sizeof(Request), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0},
+      {AF_INET, IPPROTO_TCP, 1 << (INET_DIAG_INFO - 1), 0, 1 << TCP_ESTABLISHED, {}}};
+  if (link < 0 || ::send(link, &request, sizeof(request), 0) < 0)
+    return errno;
+  std::vector<char> buffer(1 << 15);
+  while (true) {
+    const ssize_t size = ::recv(link, buffer.data(), buffer.size(), MSG_DONTWAIT);
+    if (size < 0)
+      return errno;
+    for (std::string_view rest(buffer.data(), static_cast<std::size_t>(size));
+         rest.size() >= sizeof(nlmsghdr);) {
+      const auto header = netlink_part<nlmsghdr>(rest);
+      const std::size_t length = std::max<std::size_t>(header.nlmsg_len, sizeof(header));
+      const std::string_view message = rest.substr(sizeof(header), length - sizeof(header));
+      if (header.nlmsg_type != SOCK_DIAG_BY_FAMILY)
+        return -netlink_part<int>(message);
+      all.push_back(connection_from(message));
+      rest = netlink_rest(rest, length);
+    }
+  }
+}
+
+}  // namespace
+
+Expected<std::vector<TcpConnection>, std::string> tcp_connections() {
+  std::vector<TcpConnection> all;
+  const int link = ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+  const int error = ask_for_connections(link, all);
+  if (link >= 0)
+    ::close(link);
+  if (error != 0)
+    return unexpected(std::string(std::strerror(error)));
+  return all;
+}
+
+}  // namespace fluxpg::daemon

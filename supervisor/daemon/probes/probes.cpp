@@ -1,0 +1,52 @@
+#include "supervisor/daemon/probes/probes.hpp"
+
+#include "supervisor/daemon/probes/database/settings_check.hpp"
+
+namespace fluxpg::daemon {
+
+Probes::Probes(const Context& context, ProcessControl& control, const Self& self,
+               const supervisor::ClusterView& view, BackgroundQueue& disk)
+    : server_(context), around_{context, control, self, server_, view}, disk_(around_, disk) {
+  processes_.start();
+  if (!context.settings.patroni_manage)
+    return;
+  check_postgres_settings(context);
+  server_.when_sampled([this] { examiner_.take_sample(); });
+  for (MakeProbe* make : {probe_backups, probe_creation, probe_import, probe_slots, probe_warnings})
+    others_.push_back(make(around_));
+  if (has_pool(context.settings))
+    others_.push_back(probe_connections(around_));
+}
+
+void Probes::look() {
+  remote_ports_.look();
+  if (!around_.context.settings.patroni_manage)
+    return;
+  examiner_.look();
+  server_.look();
+  pages_.look();
+  diagnosis_.look();
+  setup_.look();
+  traffic_.look();
+  for (const auto& probe : others_)
+    probe->look();
+}
+
+void Probes::describe(supervisor::NodeStatus& status) const {
+  processes_.describe(status);
+  remote_ports_.describe(status);
+  start_.describe(status);
+}
+
+void Probes::answer(const supervisor::AskOpinion& ask) {
+  if (!asked_for_opinion_.insert(ask.node).second)
+    return;
+  const Endpoint patroni{ask.address, around_.context.settings.host_ports.patroni};
+  patroni_.ask_opinion(patroni, [this, ask](const auto& opinion) {
+    asked_for_opinion_.erase(ask.node);
+    if (opinion && opinion->name == ask.name)
+      around_.context.feed(supervisor::OpinionHeard{ask.node, *opinion});
+  });
+}
+
+}  // namespace fluxpg::daemon
