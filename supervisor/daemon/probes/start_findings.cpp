@@ -26,7 +26,7 @@ StartFindings::StartFindings(const Context& context) {
   const Settings& s = context.settings;
   if (s.patroni_manage) {
     for (const char* file : {FLUXPG_BACKUP_KEY_REPORT, FLUXPG_DATA_DIRECTORY_REPORT})
-      found_.append_range(read_tool_report(file).conditions);
+      std::ranges::copy(read_tool_report(file).conditions, std::back_inserter(found_));
     find_unused_variables(s);
   }
   for (const supervisor::Problem& each : found_)

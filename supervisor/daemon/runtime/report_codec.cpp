@@ -238,9 +238,9 @@ std::string text_of(const Part& part) {
 
 // These three have many fields, and most have their default value.
 std::string text_of(const supervisor::health::Report& report) {
-  auto json = without_defaults<nlohmann::json>(report);
-  json["reads_on_request"] = true;  // or 0.6.0 takes this copy for sound before it is read
-  return ascii_json(json);
+  auto fields = without_defaults<nlohmann::json>(report);
+  fields["reads_on_request"] = true;  // or 0.6.0 takes this copy for sound before it is read
+  return ascii_json(fields);
 }
 std::string text_of(const supervisor::health::DumpReport& report) {
   return ascii_json(without_defaults<nlohmann::json>(report));
