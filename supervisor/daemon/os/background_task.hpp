@@ -81,7 +81,7 @@ class BackgroundQueue {
   explicit BackgroundQueue(const Context& context) : context_(context), task_(context.timers) {}
 
   template <class Work, class OnDone>
-  void run(Work work, OnDone done) {
+  void run(const Work& work, const OnDone& done) {
     const auto ended = [this, done](const auto& result) {
       waiting_.pop_front();
       if (!waiting_.empty())
@@ -94,7 +94,7 @@ class BackgroundQueue {
   }
 
   template <class Work>
-  void run(Work work) {
+  void run(const Work& work) {
     const auto with_result = [work] {
       work();
       return true;

@@ -35,7 +35,7 @@ std::optional<PrimarySick> Judge::verdict(TimePoint now, Duration patience, Effe
   });
   const health::Report* own = view_->report_of(view_->self());
   full_.set(own != nullptr && own->primary && own->answers && own->lacks_mb != 0, now);
-  const PrimarySick found = is_excused_ ? PrimarySick{} : sick_primary(patience);
+  PrimarySick found = is_excused_ ? PrimarySick{} : sick_primary(patience);
   const NodeId before = std::exchange(sick_, found.node);
   if (found.node && found.node != before)
     out.warn("The primary is sick: " + found.why + ".");
@@ -88,7 +88,7 @@ void Judge::describe(NodeStatus& status) const {
     return node.patroni_role == PostgresRole::kPrimary && view_->report_of(node.id) == nullptr;
   });
   const auto reports = view_->reports();
-  const Report* witness = view_->witness_of_primary();
+  const health::Report* witness = view_->witness_of_primary();
   const bool is_followed =
       std::ranges::any_of(reports, [](const auto& each) { return each.second->streams; });
   if (is_announced && witness != nullptr)
