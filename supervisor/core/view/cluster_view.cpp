@@ -32,10 +32,13 @@ bool ClusterView::take(TimePoint now, const ReportHeard& heard) {
     return false;
   const Report* before = report_of(heard.node);
   const std::uint64_t received_before = before == nullptr ? 0 : before->received;
-  Author& author = authors_[heard.node];
-  // Release 0.6.0 names no cluster in its reports.
   const auto known = std::ranges::find(nodes_, heard.node, &NodeView::id);
-  author.cluster = heard.cluster || known == nodes_.end() ? heard.cluster : known->cluster;
+  const bool is_new = !authors_.contains(heard.node);
+  Author& author = authors_[heard.node];
+  if (is_new && known != nodes_.end())
+    author.in_gossip = known->cluster;
+  // Release 0.6.0 names no cluster in its reports.
+  author.cluster = heard.cluster ? heard.cluster : author.in_gossip;
   author.last_word = now;
   Said& said = author.report.at(heard.part.index());
   const bool is_news = said.part != heard.part;
@@ -67,8 +70,11 @@ void ClusterView::meet(ClusterId cluster, std::vector<NodeView> nodes, bool is_f
     if (node == nodes_.end())
       continue;
     // Gossip names the cluster only of a node that has etcd data.
+    author.in_gossip = node->cluster;
     if (node->cluster)
       author.cluster = node->cluster;
+    if (id == self_)  // its last report may be older than a recovery
+      author.cluster = cluster_;
     node->cluster = author.cluster;
   }
 }

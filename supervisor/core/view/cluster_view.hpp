@@ -125,7 +125,8 @@ class ClusterView {
   };
   struct Author {
     std::array<Said, kReportParts> report;
-    ClusterId cluster;       // as its last part has named it
+    ClusterId cluster;  // as its last part has named it
+    ClusterId in_gossip = {};
     bool is_reached = true;  // so that its silence means that it has no news
     TimePoint last_word{};
     TimePoint wal_grew_at{};

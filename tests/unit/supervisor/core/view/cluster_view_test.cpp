@@ -198,6 +198,16 @@ TEST_F(ThreeNodes, NodeOfAnotherClusterHasNoSay) {
   EXPECT_EQ(view.vitals_of(id(3))->lag_bytes, 0U);
 }
 
+TEST_F(ThreeNodes, NodesWithoutEtcdDataCountAfterARecovery) {
+  for (auto& node : nodes) node.cluster = ClusterId{0xc2};
+  view.meet(ClusterId{0xc2}, nodes, false);
+  for (auto& node : nodes) node.cluster = {};
+  view.meet(kOurs, nodes, false);
+  EXPECT_NE(view.report_of(id(2)), nullptr);
+  pass(1);
+  EXPECT_EQ(view.reports().size(), 3U);
+}
+
 TEST_F(ThreeNodes, RareReportOfAStandbyIsNoLag) {
   view.take(now, {id(3), std::optional(reports.extract(3).mapped()), {}, minutes(1)});
   for (int age = 1; age <= 60; ++age) {
