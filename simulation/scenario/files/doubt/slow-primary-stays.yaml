@@ -5,8 +5,8 @@ replication: true
 lasts: 90s
 let: {old: primary, a: other, b: other}
 faults:
-  - {at: 35s, fault: processes-stopped, on: a, for: 1500ms, every: 4s, times: 3}
-  - {at: 37s, fault: processes-stopped, on: b, for: 1500ms, every: 4s, times: 3}
+  - {at: 35s, fault: processes-stopped, on: a, for: 1700ms, every: 4s, times: 3}
+  - {at: 37s, fault: processes-stopped, on: b, for: 1700ms, every: 4s, times: 3}
   - {at: 55s, fault: processes-stopped, on: old, for: 3500ms}
   - {name: gone, at: 65s, fault: host-vanishes, on: old}
 expect:
