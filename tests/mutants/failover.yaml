@@ -130,6 +130,14 @@
       text: std::min(kMost, static_cast<int>(refuted_.size()))
       becomes: 0
 
+- name: late-refutation-is-a-return
+  what: gains no patience from a node that refutes just after it was called dead
+  test: supervisor_test SlowCluster.RefutationThatComesJustTooLateCounts
+  changes:
+    - file: supervisor/core/postgres/failover/patience.cpp
+      text: now - member.since >= kLateRefutation
+      becomes: "true"
+
 - name: promises-unfenced
   what: promises to stop replication from the old primary, but continues it
   test: supervisor_test FailoverTest.PromiseWaitsForEndOfWalReceiver

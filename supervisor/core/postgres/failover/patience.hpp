@@ -15,6 +15,8 @@ class Patience {
  public:
   static constexpr int kMost = 4;
   static constexpr Duration kRemembered = minutes(1);
+  // A node that is back so soon after it was called dead was only slower than other suspects.
+  static constexpr Duration kLateRefutation = milliseconds(700);
   static constexpr Duration kReconnects = seconds(5);
 
   void tick(TimePoint now, const gossip::Node& gossip);

@@ -86,6 +86,20 @@ TEST_F(SlowCluster, SickPrimaryGetsMoreTime) {
   EXPECT_EQ(ended, std::vector<std::string>{"n3"});
 }
 
+TEST_F(SlowCluster, RefutationThatComesJustTooLateCounts) {
+  for (int i = 0; i < 3; ++i) {
+    core.dead(2, Duration{});
+    run(milliseconds(200));
+    core.hears(core.member_info(2), gossip::State::kAlive, Duration{});
+    run(seconds(1));
+  }
+  core.dead(3, Duration{});
+  run(milliseconds(3500));
+  EXPECT_TRUE(ended.empty());
+  run(seconds(1));
+  EXPECT_EQ(ended, std::vector<std::string>{"n3"});
+}
+
 TEST_F(SlowCluster, NodeThatHasJustReturnedShowsNoSlowness) {
   core.dead(2, Duration{});
   run(seconds(1));
