@@ -224,7 +224,7 @@ void run_setup_step(const Context& context, const supervisor::RunSetupStep& step
     // had failed, it would take the change for a correction, and run the file again.
     context.later(kAgentKnowsChangeAfter, [end, error] { end(error); });
   };
-  run_child(context, {as_postgres(s, command), output, kTakesAtMost, environment(s)}, ended);
+  run_child(context, {as_postgres(s, command), kTakesAtMost, environment(s), output}, ended);
 }
 
 }  // namespace fluxpg::daemon

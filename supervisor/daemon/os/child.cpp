@@ -3,10 +3,12 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include <cstring>
 
+#include "base/descriptor.hpp"
 #include "base/text.hpp"
 
 namespace fluxpg::daemon {
@@ -84,6 +86,15 @@ void run_child(const Context& context, const Child& child, std::function<void(Do
     if (error != 0)
       return done(unexpected("`" + what + "` cannot be started: " + std::strerror(error) + "."));
     look(context, pid, what, give_up, done);
+  });
+}
+
+void ask_child(const Context& context, Child child,
+               std::function<void(const Done&, const std::string& output)> done) {
+  const auto memory = std::make_shared<Descriptor>(::memfd_create("output", MFD_CLOEXEC));
+  child.output = "/proc/self/fd/" + std::to_string(memory->get());
+  run_child(context, child, [memory, path = child.output, done = std::move(done)](const Done& end) {
+    done(end, read_file(path).value_or(""));
   });
 }
 

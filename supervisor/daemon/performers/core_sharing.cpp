@@ -29,7 +29,7 @@ void CoreSharing::tick() {
   shared_for_ = quota;
   runs_ = true;
   const std::string output = context_.settings.status_socket + ".share-cores.log";
-  run_child(context_, {{kSharingProgram, std::to_string(quota)}, output, kSharingDeadline},
+  run_child(context_, {{kSharingProgram, std::to_string(quota)}, kSharingDeadline, {}, output},
             [this, output](const Done& done) {
               runs_ = false;
               if (!done)

@@ -15,7 +15,6 @@ namespace fluxpg::daemon {
 
 namespace {
 
-constexpr const char* kDumpOutput = FLUXPG_DAEMON_RUN "/dump.log";
 constexpr Duration kDumpDeadline = std::chrono::hours(12);
 constexpr std::size_t kMostDumpError = 500;
 
@@ -76,16 +75,16 @@ void DumpTasks::run(const supervisor::RunDumpTask& task) {
                                    name_of(task.kind, {"make-dump", "copy-dump", "verify-dump"})};
   if (task.kind != supervisor::RunDumpTask::Kind::kMake)
     command.push_back(std::to_string(task.dump));
-  ::unlink(kDumpOutput);
-  run_child(context_, {std::move(command), kDumpOutput, kDumpDeadline}, [this](const Done& done) {
-    const std::vector<std::string> lines = words_of(read_file(kDumpOutput).value_or(""), "\n");
-    std::string said = lines.empty() ? "" : plain_text(lines.back(), kMostDumpError);
-    if (!done && said.empty())
-      said = done.error();
-    context_.log.write(done ? Level::kInfo : Level::kWarning,
-                       done ? said : "The work on a dump has failed: " + said);
-    context_.feed(supervisor::DumpTaskEnded{done ? std::nullopt : std::optional(said)});
-  });
+  ask_child(context_, {command, kDumpDeadline},
+            [this](const Done& done, const std::string& output) {
+              const std::vector<std::string> lines = words_of(output, "\n");
+              std::string said = lines.empty() ? "" : plain_text(lines.back(), kMostDumpError);
+              if (!done && said.empty())
+                said = done.error();
+              context_.log.write(done ? Level::kInfo : Level::kWarning,
+                                 done ? said : "The work on a dump has failed: " + said);
+              context_.feed(supervisor::DumpTaskEnded{done ? std::nullopt : std::optional(said)});
+            });
 }
 
 }  // namespace fluxpg::daemon

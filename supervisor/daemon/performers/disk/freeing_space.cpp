@@ -69,7 +69,7 @@ void FreeingSpace::handle(const supervisor::FreeWal& step) {
             }
           });
     case supervisor::FreeWal::Discard::kUnarchived:
-      return run_child(context_, {{"backup", "give-up-wal"}, "/dev/null", seconds(30)},
+      return run_child(context_, {{"backup", "give-up-wal"}, seconds(30)},
                        [this](const Done& done) { make_checkpoint(!done); });
   }
 }

@@ -38,18 +38,15 @@ void EtcdRestore::snapshot() {
       "--endpoints=http://" + s.etcd_local_address + ":" + std::to_string(s.ports.etcd_client);
   if (is_there(snapshot_file()))
     return restore(true);  // from an earlier attempt
-  run_child(context_,
-            {{"etcdctl", endpoint, "--command-timeout=10s", "snapshot", "save", snapshot_file()},
-             output(),
-             kSnapshotTakes},
-            [this](const Done& saved) {
-              if (saved)
-                return restore(true);
-              context_.log.write(Level::kWarning,
-                                 "etcd returned no snapshot (" + saved.error() +
-                                     "), so its database is copied after it has stopped.");
-              copy_stopped();
-            });
+  const std::vector<std::string> save{"etcdctl",  endpoint, "--command-timeout=10s",
+                                      "snapshot", "save",   snapshot_file()};
+  run_child(context_, {save, kSnapshotTakes, {}, output()}, [this](const Done& saved) {
+    if (saved)
+      return restore(true);
+    context_.log.write(Level::kWarning, "etcd returned no snapshot (" + saved.error() +
+                                            "), so its database is copied after it has stopped.");
+    copy_stopped();
+  });
 }
 
 void EtcdRestore::copy_stopped() {
@@ -130,7 +127,7 @@ void EtcdRestore::swap() {
 
 void EtcdRestore::child(const std::vector<std::string>& command, Duration deadline,
                         std::function<void()> next) {
-  run_child(context_, {command, output(), deadline},
+  run_child(context_, {command, deadline, {}, output()},
             [this, next = std::move(next)](const Done& done) {
               if (!done)
                 return fail(done.error() + " Its output is in " + output() + ".");

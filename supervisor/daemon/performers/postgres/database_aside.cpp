@@ -1,7 +1,5 @@
 #include "supervisor/daemon/performers/postgres/database_aside.hpp"
 
-#include <unistd.h>
-
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/volume/damaged_files.hpp"
 
@@ -45,7 +43,7 @@ void DatabaseAside::delete_old_copy() {
           " were deleted, because they were a day old or their space was needed.",
       [this, aside] {
         // It fails if the folder has other content. The daemon itself would hang on a frozen disk.
-        run_child(context_, {{"rmdir", aside}, "/dev/null", kAsideDeadline}, [](const Done&) {});
+        run_child(context_, {{"rmdir", aside}, kAsideDeadline}, [](const Done&) {});
       });
 }
 
@@ -66,7 +64,7 @@ void DatabaseAside::run(bool& running, std::vector<std::string> command, const s
   const Duration deadline = command.at(1) == to_text(supervisor::GiveFirstAid::Kind::kRewind)
                                 ? kRewindDeadline
                                 : kAsideDeadline;
-  run_child(context_, {std::move(command), output, deadline},
+  run_child(context_, {std::move(command), deadline, {}, output},
             [this, &running, success, output, then = std::move(then)](const Done& done) {
               running = false;
               if (done)

@@ -67,7 +67,7 @@ void UpgradeSteps::handle(const supervisor::RunUpgradeStep& order) {
     command.push_back(order.system_id);
   ::unlink(FLUXPG_UPGRADE_REPORT);
   ++running_;
-  run_child(context_, {std::move(command), log_file(), deadline_of(order.step)},
+  run_child(context_, {std::move(command), deadline_of(order.step), {}, log_file()},
             [this, step = order.step, began = context_.now().boot](const Done& done) {
               ended(step, began, done);
             });

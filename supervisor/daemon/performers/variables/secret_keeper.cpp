@@ -47,7 +47,6 @@ void SecretKeeper::take_step() {
   // at the container's end.
   const Child reload{
       {"supervisorctl", "--serverurl", "unix://" + settings_.supervisor_socket, "reload"},
-      "/dev/null",
       minutes(1)};
   run_child(context_, reload, [this](const Done& done) {
     if (done)

@@ -1,8 +1,5 @@
 #include "supervisor/daemon/probes/database/copy_looks.hpp"
 
-#include <fluxpg/contract.h>
-
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
@@ -12,9 +9,7 @@ namespace fluxpg::daemon {
 
 namespace {
 
-constexpr const char* kLookOutput = FLUXPG_DAEMON_RUN "/repository.json";
-constexpr Duration kLookTakes = minutes(2);  // pgBackRest tries a closed port for 91 s
-constexpr const char* kCopyOutput = FLUXPG_DAEMON_RUN "/copy.json";
+constexpr Duration kLookTakes = minutes(2);      // pgBackRest tries a closed port for 91 s
 constexpr Duration kReadingTakes = seconds(55);  // the next one begins after a minute
 
 using supervisor::RepositorySeen;
@@ -52,22 +47,17 @@ RepositorySeen repository_from(const std::string& output) {
 }
 
 void look_at_repository(const Context& context, const supervisor::LookAtRepository& look) {
-  std::error_code ignored;
-  std::filesystem::remove(kLookOutput, ignored);
-  Child child{{"backup", "look"}, kLookOutput, kLookTakes, {"LANG=C.UTF-8"}};
+  Child child{{"backup", "look"}, kLookTakes, {"LANG=C.UTF-8"}};
   if (look.is_first)
     child.command.emplace_back("--first");
-  run_child(context, child, [&context](const Done&) {
-    context.feed(repository_from(read_file(kLookOutput).value_or("")));
+  ask_child(context, child, [&context](const Done&, const std::string& output) {
+    context.feed(repository_from(output));
   });
 }
 
 void read_copy(const Context& context) {
-  std::error_code ignored;
-  std::filesystem::remove(kCopyOutput, ignored);
-  const Child child{{"read-copy", context.settings.postgres_data_dir}, kCopyOutput, kReadingTakes};
-  run_child(context, child, [&context](const Done&) {
-    const std::string output = read_file(kCopyOutput).value_or("");
+  const Child child{{"read-copy", context.settings.postgres_data_dir}, kReadingTakes};
+  ask_child(context, child, [&context](const Done&, const std::string& output) {
     try {
       context.feed(copy_from(nlohmann::json::parse(output)));
     } catch (const nlohmann::json::exception&) {

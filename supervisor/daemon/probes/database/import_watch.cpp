@@ -2,8 +2,6 @@
 // program also keeps it following.
 #include <fluxpg/contract.h>
 
-#include <filesystem>
-
 #include "supervisor/daemon/clients/tool_report.hpp"
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/probes/probe.hpp"
@@ -12,7 +10,6 @@ namespace fluxpg::daemon {
 
 namespace {
 
-constexpr const char* kImportAnswer = FLUXPG_DAEMON_RUN "/import.json";
 constexpr Duration kAskImportEvery = seconds(3);
 
 class ImportWatch final : public Probe {
@@ -31,24 +28,22 @@ class ImportWatch final : public Probe {
     const Context& context = around_.context;
     if (over_ || asking_ || context.now().boot < ask_at_)
       return;
-    std::error_code error;
-    over_ = !std::filesystem::exists(context.settings.postgres_data_dir + "/" FLUXPG_IMPORT_RECORD,
-                                     error) &&
-            !error;
+    over_ = is_absent(context.settings.postgres_data_dir + "/" FLUXPG_IMPORT_RECORD);
     if (over_)
       return;
-    std::filesystem::remove(kImportAnswer, error);
     asking_ = true;
-    run_child(context, {{"database-import", "look"}, kImportAnswer, minutes(2)},
-              [this](const Done& done) {
-                asking_ = false;
-                ask_at_ = around_.context.now().boot + kAskImportEvery;
-                const auto report = tool_report_from(read_file(kImportAnswer).value_or(""));
-                if (!done || !report)
-                  return;  // PostgreSQL restarts, which others tell
-                over_ = report->figures.contains("over");
-                around_.report(std::optional(supervisor::ImportReport{*report}));
-              });
+    ask_child(context, {{"database-import", "look"}, minutes(2)},
+              std::bind_front(&ImportWatch::take, this));
+  }
+
+  void take(const Done& done, const std::string& output) {
+    asking_ = false;
+    ask_at_ = around_.context.now().boot + kAskImportEvery;
+    const auto report = tool_report_from(output);
+    if (!done || !report)
+      return;  // PostgreSQL restarts, which others tell
+    over_ = report->figures.contains("over");
+    around_.report(std::optional(supervisor::ImportReport{*report}));
   }
 
   const ProbeContext& around_;

@@ -1,7 +1,5 @@
 #include "supervisor/daemon/probes/database/settings_check.hpp"
 
-#include <filesystem>
-
 #include "supervisor/daemon/clients/database_setup.hpp"
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/volume/majors.hpp"
@@ -28,16 +26,13 @@ void check_postgres_settings(const Context& context) {
       as_postgres(s, {s.postgres_check_program, running_programs(s)});
   for (const auto& [name, value] : *wanted)
     command.push_back(name + "=" + value);
-  const std::string output = s.data_dir + "/settings-check.log";
-  std::error_code ignored;
-  std::filesystem::remove(output, ignored);
-  run_child(context, {command, output, kCheckTakes, {"LANG=C.UTF-8"}},
-            [end, output](const Done& done) {
-              if (done)
-                return end("");
-              const std::string error = error_in(read_file(output).value_or(""));
-              end(error.empty() ? done.error() : error);
-            });
+  const Child check{command, kCheckTakes, {"LANG=C.UTF-8"}};
+  ask_child(context, check, [end](const Done& done, const std::string& output) {
+    if (done)
+      return end("");
+    const std::string error = error_in(output);
+    end(error.empty() ? done.error() : error);
+  });
 }
 
 }  // namespace fluxpg::daemon

@@ -1,7 +1,5 @@
 #include "supervisor/daemon/probes/diagnosis/data_directory.hpp"
 
-#include <unistd.h>
-
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/contents/contents.hpp"
 #include "supervisor/daemon/os/disk.hpp"
@@ -17,14 +15,9 @@ bool DataDirectoryCheck::is_damaged(const std::string& control) {
     return false;
   asks_ = true;
   const Settings& s = context_.settings;
-  // Not on the disk that may be full.
-  const std::string output = s.status_socket + ".controldata.log";
-  ::unlink(output.c_str());
-  const Child child{
-      {running_programs(s) + "/pg_controldata", s.postgres_data_dir}, output, seconds(30)};
-  run_child(context_, child, [this, control, output](const Done& done) {
+  const Child child{{running_programs(s) + "/pg_controldata", s.postgres_data_dir}, seconds(30)};
+  ask_child(context_, child, [this, control](const Done& done, const std::string& said) {
     asks_ = false;
-    const std::string said = read_file(output).value_or("");
     const bool is_short = said.contains("pg_control\": read ");
     is_damaged_ = is_short || said.contains("CRC checksum does not match") ||
                   said.contains("byte ordering mismatch");

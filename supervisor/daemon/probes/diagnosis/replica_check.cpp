@@ -1,6 +1,5 @@
 #include "supervisor/daemon/probes/diagnosis/replica_check.hpp"
 
-#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -34,22 +33,17 @@ void ReplicaCheck::compare() {
   if (compares_)
     return;
   compares_ = true;
-  // Not on the disk that may be full.
-  const std::string output = context_.settings.status_socket + ".compare-wal.log";
-  std::error_code ignored;
-  std::filesystem::remove(output, ignored);
-  run_child(
-      context_, {{"compare-wal", context_.settings.postgres_data_dir}, output, kComparisonDeadline},
-      [this, output](const Done&) {
-        compares_ = false;
-        supervisor::ReplicaSeen seen = comparison_from(read_file(output).value_or(""));
-        // pg_rewind deletes each file that the primary lacks.
-        const bool keeps_commits = !own_commits_kept(context_.settings.postgres_data_dir).empty();
-        if (seen.fit == Fit::kCanRewind && keeps_commits)
-          seen.fit = Fit::kHasDiverged;
-        seen.obstacle = for_publication(seen.obstacle, all_secrets(context_.settings));
-        context_.feed(std::move(seen));
-      });
+  const Child child{{"compare-wal", context_.settings.postgres_data_dir}, kComparisonDeadline};
+  ask_child(context_, child, [this](const Done&, const std::string& output) {
+    compares_ = false;
+    supervisor::ReplicaSeen seen = comparison_from(output);
+    // pg_rewind deletes each file that the primary lacks.
+    const bool keeps_commits = !own_commits_kept(context_.settings.postgres_data_dir).empty();
+    if (seen.fit == Fit::kCanRewind && keeps_commits)
+      seen.fit = Fit::kHasDiverged;
+    seen.obstacle = for_publication(seen.obstacle, all_secrets(context_.settings));
+    context_.feed(std::move(seen));
+  });
 }
 
 }  // namespace fluxpg::daemon

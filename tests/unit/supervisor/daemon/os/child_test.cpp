@@ -11,7 +11,7 @@ namespace {
 
 struct ChildTest : testing::Test, fluxpg::test::Children {
   void start(std::vector<std::string> command) {
-    run_child(context, {std::move(command), scratch / "output", minutes(10)}, [this](const Done& done) { results.push_back(done); });
+    run_child(context, {std::move(command), minutes(10), {}, scratch / "output"}, [this](const Done& done) { results.push_back(done); });
   }
   // The child has printed a process id.
   pid_t printed_id() {
@@ -37,6 +37,17 @@ TEST_F(ChildTest, TellsHowItHasEnded) {
   EXPECT_EQ(results, (std::vector<Done>{{},
                                         unexpected("`sh -c exit 3` ended with exit code 3."),
                                         unexpected("`/nowhere` cannot be started: No such file or directory.")}));
+}
+
+TEST_F(ChildTest, AnswersWithoutAFile) {
+  std::string said;
+  ask_child(context, {{"sh", "-c", "echo out; echo error >&2; exit 1"}, minutes(10)}, [&](const Done& done, const std::string& output) {
+    results.push_back(done);
+    said = output;
+  });
+  ASSERT_TRUE(until_idle());
+  EXPECT_FALSE(results.at(0));
+  EXPECT_EQ(said, "out\nerror\n");
 }
 
 TEST_F(ChildTest, IsKilledAtItsDeadline) {
