@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -46,7 +47,7 @@ struct Row {
   const char* help;
 };
 
-const std::vector<Row>& table();
+std::span<const Row> table();
 bool is_secret(const Row& row);
 
 // Says what is allowed, such as "a port from 1 to 65535 is needed". Error messages end with it.
