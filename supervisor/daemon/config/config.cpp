@@ -6,9 +6,12 @@
 #include <algorithm>
 #include <fstream>
 #include <sstream>
+#include <stdexcept>
 
+#include "base/search.hpp"
 #include "base/text.hpp"
 #include "discovery/node_list.hpp"
+#include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
@@ -18,251 +21,215 @@ namespace fluxpg::daemon {
 namespace {
 
 constexpr std::size_t kLargestFile = 1 << 20;
+constexpr std::array kListKinds{Kind::kNetworks, Kind::kUrl, Kind::kNodes, Kind::kPlaces};
+
+// Ends the reading at its first error. load_settings() returns the sentence.
+[[noreturn]] void refuse_settings(const std::string& sentence) {
+  throw std::invalid_argument(printable(sentence));
+}
 
 // The environment variable of a setting; the first one if there are two.
 std::string first_env(const Row& row) {
-  return std::string(row.env).substr(0, std::string(row.env).find('|'));
+  return cut_at(row.env, '|').first;
 }
 
-const Row& row_named(const std::string& name) {
-  return *std::find_if(table().begin(), table().end(),
-                       [&](const Row& row) { return row.name == name; });
+// nullptr: there is none.
+const Row* row_named(const std::string& name) {
+  const auto rows = table();
+  return find_where(rows, [&](const Row& row) { return row.name == name; });
+}
+
+bool is_in_section(const Row& row, const std::string& section) {
+  return std::string_view(row.name).starts_with(section + ".");
+}
+
+void require_password(const std::string& password, const char* name) {
+  if (password.empty())
+    refuse_settings(
+        first_env(*row_named(name)) + " (or " + name +
+        " in the configuration file) is missing: a password of printable characters is needed.");
 }
 
 // Causes that neither the parser's message nor an editor shows.
 const char* invisible_fault(const std::string& yaml) {
-  if (yaml.find("\n\t") != std::string::npos)
+  if (yaml.contains("\n\t"))
     return "; indent with spaces, not tabs";
-  if (yaml.find("\xC2\xA0") != std::string::npos)
+  if (yaml.contains("\xC2\xA0"))
     return "; the file has a no-break space";
-  return yaml.find('\n') == std::string::npos && yaml.find('\r') != std::string::npos
-             ? "; its lines end with CR alone"
-             : "";
+  return !yaml.contains('\n') && yaml.contains('\r') ? "; its lines end with CR alone" : "";
 }
 
 class Reader {
  public:
   explicit Reader(std::string file) : file_(std::move(file)) {}
 
-  // Each returns one sentence about the first error, or an empty text.
-  std::string read_file();
-  std::string read_environment(const Environment& environment);
-  std::string check_and_complete();
-
-  Loaded take() { return std::move(loaded_); }
+  Loaded read(const Environment& environment) && {
+    if (!file_.empty())
+      read_file();
+    read_environment(environment);
+    complete();
+    check_ports("ports");
+    check_ports("host_ports");
+    check_order("gossip.suspicion_min", "gossip.suspicion_max", 1);
+    check_order("rules.call_deadline", "rules.void_after", 2);
+    check_order("etcd.heartbeat_interval", "etcd.election_timeout", 5);
+    return std::move(loaded_);
+  }
 
  private:
-  std::string at_line(const YAML::Node& node) const {
-    return file_ + ":" + std::to_string(node.Mark().line + 1);
+  // The setting's name in its source, for messages.
+  std::string given_as(const Row& row) const {
+    const bool in_file =
+        loaded_.sources.contains(row.name) && source_of(loaded_, row) != "environment";
+    return row.env[0] == '\0' || in_file ? row.name : first_env(row);
   }
-  std::string given_as(const Row& row) const;  // the setting's name in its source, for messages
-  std::string bad(const Row& row, const std::string& text, const std::string& what) const;
-  std::string take_value(const Row& row, const std::string& text, const std::string& source);
-  std::string read_section(const YAML::Node& section, const std::string& prefix);
-  std::string read_entry(const YAML::Node& key, const YAML::Node& value, const std::string& prefix);
-  std::string check_ports(const std::string& section);
-  std::string check_order(const char* smaller, const char* larger, std::int64_t factor) const;
-  std::string missing(const Row& row) const;
+
+  [[noreturn]] void refuse(const Row& row, const std::string& text, const std::string& what) const {
+    const bool may_have_secret = is_secret(row) || (row.kind == Kind::kUrl && text.contains('@'));
+    const std::string shown = may_have_secret ? "" : " = \"" + text.substr(0, 80) + "\"";
+    refuse_settings(given_as(row) + shown + " (" + source_of(loaded_, row) +
+                    ") is not allowed: " + what + ".");
+  }
+
+  void take_value(const Row& row, const std::string& text, const std::string& source) {
+    const std::string value = spelling::clean(row, text);
+    if (value.empty())
+      return;
+    loaded_.sources[row.name] = source;
+    if (set(loaded_.settings, row, value))
+      return;
+    if (row.kind == Kind::kNodes)
+      refuse_settings(given_as(row) + " (" + source +
+                      ") is not allowed: " + discovery::parse_nodes(value).error() + ".");
+    const std::size_t line_end = value.find_first_of("\r\n");  // the next line may be a password
+    if (line_end != std::string::npos && !is_secret(row))
+      refuse(row, value.substr(0, line_end), "it has more than one line");
+    const std::string cause = spelling::ambiguity(row, value);
+    refuse(row, value, (cause.empty() ? "" : cause + "; ") + allowed(row));
+  }
+
+  void read_file() {
+    const std::string subject = "The configuration file " + file_;
+    std::ifstream in(file_, std::ios::binary);
+    std::ostringstream content;
+    if (!in || !(content << in.rdbuf()))
+      refuse_settings(subject + " cannot be read, or is empty.");
+    if (content.str().size() > kLargestFile)
+      refuse_settings(subject + " is larger than 1 MB.");
+    try {
+      const YAML::Node root = YAML::Load(content.str());
+      if (!root.IsNull() && !root.IsMap())
+        refuse_settings(subject +
+                        " is not allowed: it needs settings as \"name: value\", some in sections.");
+      for (const auto& entry : root)
+        read_entry(entry.first, entry.second, "");
+    } catch (const YAML::Exception& e) {
+      refuse_settings(file_ + ":" + std::to_string(e.mark.line + 1) +
+                      " is not valid YAML: " + e.msg + invisible_fault(content.str()) + ".");
+    }
+  }
+
+  void read_entry(const YAML::Node& key, const YAML::Node& value, const std::string& prefix) {
+    const std::string line = file_ + ":" + std::to_string(key.Mark().line + 1);
+    if (!key.IsScalar())
+      refuse_settings("A key that is not a word (" + line + ") is not allowed.");
+    const std::string name = prefix + lower_case(spelling::trimmed(key.Scalar()));
+    const std::string subject = name + " (" + line + ")";
+    const Row* row = row_named(name);
+    const auto is_below = [&name](const Row& each) { return is_in_section(each, name); };
+    const bool is_section = prefix.empty() && std::ranges::any_of(table(), is_below);
+    if (row == nullptr && !is_section)
+      refuse_settings(subject + " is not a setting: fluxpgd --reference lists them all.");
+    if (loaded_.sources.contains(name))
+      refuse_settings(subject + " is not allowed: it is already set at " + loaded_.sources[name] +
+                      ".");
+    if (value.IsNull())
+      return;
+    if (row == nullptr) {
+      if (!value.IsMap())
+        refuse_settings(subject + " is not allowed: it is a section and needs settings below it.");
+      for (const auto& entry : value)
+        read_entry(entry.first, entry.second, name + ".");
+    } else if (value.IsScalar()) {
+      take_value(*row, value.Scalar(), line);
+    } else if (value.IsSequence() && contains(kListKinds, row->kind)) {
+      std::string items;
+      for (const auto& item : value)
+        items += item.as<std::string>() + ",";
+      take_value(*row, "[" + items + "]", line);
+    } else {
+      refuse_settings(subject +
+                      " is not allowed: a single value is needed, not a list or a section.");
+    }
+  }
+
+  void read_environment(const Environment& environment) {
+    loaded_.settings.restores = !read_variable("RESTORE", environment).value_or("").empty();
+    for (const Row& row : table()) {
+      for (const std::string& name : words_of(row.env, "|")) {
+        const auto value = read_variable(name, environment);
+        if (!value)
+          refuse_settings(value.error());
+        if (value->empty())
+          continue;
+        take_value(row, *value, "environment");
+        break;
+      }
+    }
+  }
+
+  // Adds the defaults that depend on other settings.
+  void complete() {
+    Settings& s = loaded_.settings;
+    if (s.patroni_manage || s.secrets.empty())
+      require_password(s.replication_password, "postgres.replication_password");
+    if (s.superuser_password.empty() && (s.user.empty() || s.user == "postgres"))
+      s.superuser_password = s.user_password;
+    if (s.patroni_manage)
+      require_password(s.superuser_password, "postgres.superuser_password");
+    s.listing.from_nodes = !s.nodes.empty();
+    if (loaded_.sources.contains("listing.absence_window"))
+      s.listing.dead_absence_window = s.listing.absence_window;
+    s.secret_is_password = s.secrets.empty();
+    if (s.secrets.empty())
+      s.secrets = {s.replication_password};
+    if (s.postgres_bin_dir.empty())
+      s.postgres_bin_dir = "/usr/lib/postgresql/" + std::to_string(s.postgres_major) + "/bin";
+    for (const PublishedPort& port : kPublishedPorts) {
+      if (s.host_ports.*port.field == 0)
+        s.host_ports.*port.field = s.ports.*port.field;
+    }
+  }
+
+  // No two of the section's ports may be the same.
+  void check_ports(const std::string& section) const {
+    std::map<std::string, const Row*> seen;
+    for (const Row& row : table()) {
+      if (!is_in_section(row, section))
+        continue;
+      const auto [other, fresh] = seen.try_emplace(get(loaded_.settings, row), &row);
+      if (fresh)
+        continue;
+      // The message names the setting that was set, not a default.
+      const bool given = loaded_.sources.contains(row.name);
+      const Row& blamed = given ? row : *other->second;
+      const Row& holder = given ? *other->second : row;
+      refuse(blamed, other->first, given_as(holder) + " has that port already");
+    }
+  }
+
+  void check_order(const char* smaller, const char* larger, std::int64_t factor) const {
+    const std::string low = get(loaded_.settings, *row_named(smaller));
+    const std::string high = get(loaded_.settings, *row_named(larger));
+    const std::string times = factor == 1 ? "" : std::to_string(factor) + " times ";
+    if (*spelling::duration(high) < *spelling::duration(low) * factor)
+      refuse(*row_named(larger), high,
+             "at least " + times + smaller + " is needed, which is " + low);
+  }
 
   std::string file_;
   Loaded loaded_;
 };
-
-std::string Reader::given_as(const Row& row) const {
-  const auto source = loaded_.sources.find(row.name);
-  const bool in_file = source != loaded_.sources.end() && source->second != "environment";
-  return row.env[0] == '\0' || in_file ? row.name : first_env(row);
-}
-
-std::string Reader::bad(const Row& row, const std::string& text, const std::string& what) const {
-  const auto source = loaded_.sources.find(row.name);
-  const bool may_have_secret =
-      is_secret(row) || (row.kind == Kind::kUrl && text.find('@') != std::string::npos);
-  return given_as(row) + (may_have_secret ? "" : " = \"" + text.substr(0, 80) + "\"") + " (" +
-         (source == loaded_.sources.end() ? "default" : source->second) +
-         ") is not allowed: " + what + ".";
-}
-
-std::string Reader::take_value(const Row& row, const std::string& text, const std::string& source) {
-  const std::string value = spelling::clean(row, text);
-  if (value.empty())
-    return "";
-  loaded_.sources[row.name] = source;
-  if (set(loaded_.settings, row, value))
-    return "";
-  if (row.kind == Kind::kNodes)
-    return given_as(row) + " (" + source +
-           ") is not allowed: " + discovery::parse_nodes(value).error() + ".";
-  const std::size_t line_end = value.find_first_of("\r\n");  // the next line may be a password
-  if (line_end != std::string::npos && !is_secret(row))
-    return bad(row, value.substr(0, line_end), "it has more than one line");
-  const std::string cause = spelling::ambiguity(row, value);
-  return bad(row, value, (cause.empty() ? "" : cause + "; ") + allowed(row));
-}
-
-std::string Reader::read_file() {
-  if (file_.empty())
-    return "";
-  std::ifstream in(file_, std::ios::binary);
-  std::ostringstream content;
-  if (!in || !(content << in.rdbuf()))
-    return "The configuration file " + file_ + " cannot be read, or is empty.";
-  if (content.str().size() > kLargestFile)
-    return "The configuration file " + file_ + " is larger than 1 MB.";
-  try {
-    const YAML::Node root = YAML::Load(content.str());
-    if (root.IsNull())
-      return "";
-    if (!root.IsMap())
-      return "The configuration file " + file_ +
-             " is not allowed: it needs settings as \"name: value\", some in sections.";
-    return read_section(root, "");
-  } catch (const YAML::Exception& e) {
-    return file_ + ":" + std::to_string(e.mark.line + 1) + " is not valid YAML: " + e.msg +
-           invisible_fault(content.str()) + ".";
-  }
-}
-
-std::string Reader::read_section(const YAML::Node& section, const std::string& prefix) {
-  for (const auto& entry : section) {
-    auto error = read_entry(entry.first, entry.second, prefix);
-    if (!error.empty())
-      return error;
-  }
-  return "";
-}
-
-std::string Reader::read_entry(const YAML::Node& key, const YAML::Node& value,
-                               const std::string& prefix) {
-  if (!key.IsScalar())
-    return "A key that is not a word (" + at_line(key) + ") is not allowed.";
-  const std::string name = prefix + lower_case(spelling::trimmed(key.Scalar()));
-  const auto row =
-      std::find_if(table().begin(), table().end(), [&](const Row& r) { return r.name == name; });
-  if (row != table().end()) {
-    if (loaded_.sources.count(name) != 0)
-      return name + " (" + at_line(key) + ") is not allowed: it is already set at " +
-             loaded_.sources[name] + ".";
-    if (value.IsNull())
-      return "";
-    if (value.IsSequence() && (row->kind == Kind::kNetworks || row->kind == Kind::kUrl ||
-                               row->kind == Kind::kNodes || row->kind == Kind::kPlaces)) {
-      std::string items;
-      for (const auto& item : value)
-        items += item.as<std::string>() + ",";
-      return take_value(*row, "[" + items + "]", at_line(key));
-    }
-    if (!value.IsScalar())
-      return name + " (" + at_line(key) +
-             ") is not allowed: a single value is needed, not a list or a section.";
-    return take_value(*row, value.Scalar(), at_line(key));
-  }
-  const auto section = std::find_if(table().begin(), table().end(), [&](const Row& r) {
-    return std::string(r.name).rfind(name + ".", 0) == 0;
-  });
-  if (prefix.empty() && section != table().end()) {
-    if (value.IsNull())
-      return "";
-    if (!value.IsMap())
-      return name + " (" + at_line(key) +
-             ") is not allowed: it is a section and needs settings below it.";
-    return read_section(value, name + ".");
-  }
-  return name + " (" + at_line(key) + ") is not a setting: fluxpgd --reference lists them all.";
-}
-
-std::string Reader::read_environment(const Environment& environment) {
-  loaded_.settings.restores = !read_variable("RESTORE", environment).value_or("").empty();
-  for (const Row& row : table()) {
-    std::istringstream names(row.env);
-    for (std::string name; std::getline(names, name, '|');) {
-      const auto value = read_variable(name, environment);
-      if (!value)
-        return value.error();
-      if (value->empty())
-        continue;
-      auto error = take_value(row, *value, "environment");
-      if (!error.empty())
-        return error;
-      break;
-    }
-  }
-  return "";
-}
-
-std::string Reader::missing(const Row& row) const {
-  return first_env(row) + " (or " + row.name +
-         " in the configuration file) is missing: a password of printable characters is needed.";
-}
-
-// No two of the section's ports may be the same.
-std::string Reader::check_ports(const std::string& section) {
-  std::map<std::string, const Row*> seen;
-  for (const Row& row : table()) {
-    if (std::string(row.name).rfind(section + ".", 0) != 0)
-      continue;
-    const auto [other, fresh] = seen.try_emplace(get(loaded_.settings, row), &row);
-    if (fresh)
-      continue;
-    // The message names the setting that was set, not a default.
-    const bool given = loaded_.sources.count(row.name) != 0;
-    const Row& blamed = given ? row : *other->second;
-    const Row& holder = given ? *other->second : row;
-    return bad(blamed, other->first, given_as(holder) + " has that port already");
-  }
-  return "";
-}
-
-std::string Reader::check_order(const char* smaller, const char* larger,
-                                std::int64_t factor) const {
-  const Row low = row_named(smaller);
-  const Row high = row_named(larger);
-  const auto least = *duration_from_text(get(loaded_.settings, low)) * factor;
-  const std::string text = get(loaded_.settings, high);
-  if (*duration_from_text(text) >= least)
-    return "";
-  const std::string what = "at least " + (factor == 1 ? "" : std::to_string(factor) + " times ") +
-                           low.name + " is needed, which is " + get(loaded_.settings, low);
-  return bad(high, text, what);
-}
-
-std::string Reader::check_and_complete() {
-  Settings& s = loaded_.settings;
-  if (s.replication_password.empty() && (s.patroni_manage || s.secrets.empty()))
-    return missing(row_named("postgres.replication_password"));
-  if (s.superuser_password.empty() && (s.user.empty() || s.user == "postgres"))
-    s.superuser_password = s.user_password;
-  if (s.superuser_password.empty() && s.patroni_manage)
-    return missing(row_named("postgres.superuser_password"));
-  s.listing.from_nodes = !s.nodes.empty();
-  if (loaded_.sources.count("listing.absence_window") != 0)
-    s.listing.dead_absence_window = s.listing.absence_window;
-  s.secret_is_password = s.secrets.empty();
-  if (s.secrets.empty())
-    s.secrets = {s.replication_password};
-  if (s.postgres_bin_dir.empty())
-    s.postgres_bin_dir = "/usr/lib/postgresql/" + std::to_string(s.postgres_major) + "/bin";
-
-  const auto complete = [](std::uint16_t& host, std::uint16_t own) {
-    host = host == 0 ? own : host;
-  };
-  complete(s.host_ports.postgres, s.ports.postgres);
-  complete(s.host_ports.patroni, s.ports.patroni);
-  complete(s.host_ports.etcd_client, s.ports.etcd_client);
-  complete(s.host_ports.etcd_peer, s.ports.etcd_peer);
-  complete(s.host_ports.gossip, s.ports.gossip);
-
-  std::string error = check_ports("ports");
-  if (error.empty())
-    error = check_ports("host_ports");
-  if (error.empty())
-    error = check_order("gossip.suspicion_min", "gossip.suspicion_max", 1);
-  if (error.empty())
-    error = check_order("rules.call_deadline", "rules.void_after", 2);
-  if (error.empty())
-    error = check_order("etcd.heartbeat_interval", "etcd.election_timeout", 5);
-  return error;
-}
 
 }  // namespace
 
@@ -276,15 +243,16 @@ bool is_port_of_cluster(const Settings& settings, std::uint16_t port) {
 
 Expected<Loaded, std::string> load_settings(const std::string& file,
                                             const Environment& environment) {
-  Reader reader(file);
-  auto error = reader.read_file();
-  if (error.empty())
-    error = reader.read_environment(environment);
-  if (error.empty())
-    error = reader.check_and_complete();
-  if (!error.empty())
-    return unexpected(printable(error));
-  return reader.take();
+  try {
+    return Reader(file).read(environment);
+  } catch (const std::invalid_argument& refusal) {
+    return unexpected(refusal.what());
+  }
+}
+
+std::string source_of(const Loaded& loaded, const Row& row) {
+  const auto source = loaded.sources.find(row.name);
+  return source == loaded.sources.end() ? "default" : source->second;
 }
 
 std::vector<std::string> all_secrets(const Settings& settings) {

@@ -49,6 +49,8 @@ struct Row {
 
 std::span<const Row> table();
 bool is_secret(const Row& row);
+// "default", "environment" or "FILE:LINE".
+std::string source_of(const Loaded& loaded, const Row& row);
 
 // Says what is allowed, such as "a port from 1 to 65535 is needed". Error messages end with it.
 std::string allowed(const Row& row);

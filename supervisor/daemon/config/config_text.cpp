@@ -1,24 +1,30 @@
 // Prints all settings: with their current values, or as a reference.
 #include <sstream>
 
+#include "base/text.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 
 namespace fluxpg::daemon {
 
 namespace {
 
-std::string quoted(const std::string& text) {
-  std::string result = "'";
+std::string with_escape(const std::string& text, char special, char escape) {
+  std::string result;
   for (const char c : text)
-    result += c == '\'' ? std::string("''") : std::string(1, c);
-  return result + "'";
+    result += c == special ? std::string{escape, c} : std::string{c};
+  return result;
+}
+
+std::string yaml_value(const Row& row, const std::string& value) {
+  if (is_secret(row) && !value.empty())
+    return "'***'";
+  const bool bare = row.kind == Kind::kPort || row.kind == Kind::kNumber ||
+                    row.kind == Kind::kFlag || row.kind == Kind::kDuration;
+  return bare ? value : "'" + with_escape(value, '\'', '\'') + "'";
 }
 
 std::string in_table(const std::string& text) {
-  std::string result;
-  for (const char c : text)
-    result += c == '|' ? std::string("\\|") : std::string(1, c);
-  return result;
+  return with_escape(text, '|', '\\');
 }
 
 }  // namespace
@@ -27,23 +33,13 @@ std::string effective_text(const Loaded& loaded) {
   std::ostringstream out;
   std::string open_section;
   for (const Row& row : table()) {
-    const std::string name = row.name;
-    const std::size_t dot = name.find('.');
-    const std::string section = dot == std::string::npos ? "" : name.substr(0, dot);
+    const auto [first, key] = cut_at(row.name, '.');
+    const std::string section = key.empty() ? "" : first;
     if (section != open_section)
       out << section << ":\n";
     open_section = section;
-    const std::string value = get(loaded.settings, row);
-    const auto source = loaded.sources.find(name);
-    const bool bare = row.kind == Kind::kPort || row.kind == Kind::kNumber ||
-                      row.kind == Kind::kFlag || row.kind == Kind::kDuration;
-    out << (section.empty() ? "" : "  ") << name.substr(dot == std::string::npos ? 0 : dot + 1)
-        << ": "
-        << (value.empty()    ? "''"
-            : is_secret(row) ? "'***'"
-            : bare           ? value
-                             : quoted(value))
-        << "  # " << (source == loaded.sources.end() ? "default" : source->second) << "\n";
+    out << (key.empty() ? first : "  " + key) << ": " << yaml_value(row, get(loaded.settings, row))
+        << "  # " << source_of(loaded, row) << "\n";
   }
   return out.str();
 }
@@ -60,9 +56,7 @@ std::string reference_text() {
       if (what.ends_with(end))
         what.resize(what.size() - end.size());
     }
-    std::string env = row.env;
-    if (env.find('|') != std::string::npos)
-      env.replace(env.find('|'), 1, " or ");
+    const std::string env = joined(words_of(row.env, "|"), " or ");
     out << "| " << env << " | " << row.name << " | " << (none ? "" : in_table(value)) << " | "
         << in_table(what) << " | " << in_table(row.help) << " |\n";
   }
