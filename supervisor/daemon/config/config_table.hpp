@@ -59,7 +59,6 @@ std::string allowed(const Row& row);
 bool set(Settings& settings, const Row& row, const std::string& text);
 std::string get(const Settings& settings, const Row& row);
 
-std::optional<Duration> duration_from_text(const std::string& text);
 std::string to_text(Duration duration);
 
 }  // namespace fluxpg::daemon

@@ -1,16 +1,17 @@
 // Converts a setting from text and back, and says which values are allowed.
 #include <algorithm>
 #include <cctype>
-#include <limits>
-#include <sstream>
+#include <functional>
+#include <ranges>
+#include <utility>
 
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
-#include "base/search.hpp"
 #include "base/text.hpp"
 #include "discovery/node_list.hpp"
 #include "discovery/parse.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::daemon {
 
@@ -18,40 +19,34 @@ namespace {
 
 constexpr std::size_t kShortestSecret = 16;
 
-std::vector<std::string> split(const std::string& text, char separator) {
-  std::vector<std::string> parts;
-  std::istringstream stream(text + separator);
-  for (std::string part; std::getline(stream, part, separator);)
-    parts.push_back(part);
-  return parts;
+// Unlike words_of(), it keeps the empty ones.
+std::vector<std::string> items_of(const std::string& list) {
+  return list | std::views::split(',') | std::ranges::to<std::vector<std::string>>();
+}
+
+bool has_only_alphanumerics_or(std::string_view others, std::string_view text) {
+  return std::ranges::all_of(text, [others](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.contains(c);
+  });
 }
 
 bool is_name(const std::string& text) {
-  return !text.empty() && text.size() <= 64 && std::all_of(text.begin(), text.end(), [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
-  });
+  return !text.empty() && text.size() <= 64 && has_only_alphanumerics_or("_-", text);
 }
 
 bool is_url(const std::string& text) {
-  const std::size_t scheme = text.rfind("http://", 0) == 0    ? 7
-                             : text.rfind("https://", 0) == 0 ? 8
-                                                              : 0;
-  if (scheme == 0 || text.size() > 400)
+  if (!opens_with(text, {"http://", "https://"}) || text.size() > 400)
     return false;
-  const std::string rest = text.substr(scheme);
-  if (rest.empty() || rest[0] == '/' || rest[0] == ':')
-    return false;
-  return std::all_of(rest.begin(), rest.end(), [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view("-._~:/%").find(c) != std::string_view::npos;
-  });
+  const std::string rest = text.substr(text.find("//") + 2);
+  return !rest.empty() && !opens_with(rest, {"/", ":"}) &&
+         has_only_alphanumerics_or("-._~:/%", rest);
 }
 
 // True for a text such as "198.18.0.0/15".
 bool is_network(const std::string& text) {
-  const std::size_t slash = std::min(text.find('/'), text.size());
-  const auto bits = number_from_decimal(text.substr(std::min(slash + 1, text.size())));
-  return is_ipv4(text.substr(0, slash)) && bits && *bits <= 32;
+  const auto [address, size] = cut_at(text, '/');
+  const auto bits = number_from_decimal(size);
+  return is_ipv4(address) && bits && *bits <= 32;
 }
 
 bool is_places(const std::string& text) {
@@ -59,43 +54,68 @@ bool is_places(const std::string& text) {
     return is_ipv4(entry) || (is_name(entry) && entry.starts_with("node-"));
   };
   return text == supervisor::kOnClients || text == supervisor::kOnAnyNode ||
-         std::ranges::all_of(split(text, ','), is_node);
+         std::ranges::all_of(items_of(text), is_node);
 }
 
-bool is_allowed_text(const Row& row, const std::string& text) {
+// What a setting needs, in words and as a test. Numbers, durations and flags have no test of their
+// text, because Setter reads them.
+struct Demand {
+  std::string words;
+  std::function<bool(const std::string&)> is_met = {};
+};
+
+Demand demand_of(const Row& row) {
+  using Text = const std::string&;
+  const auto is_line = [](Text text) { return !has_control(text); };
+  const auto is_lines = [](Text text) {
+    return std::ranges::none_of(words_of(text, "\t\r\n"), has_control);
+  };
+  const bool has_lines = std::string_view(row.name) == "postgres.settings";
   switch (row.kind) {
     case Kind::kName:
-      return is_name(text);
-    case Kind::kAddress:
-      return is_ipv4(text) && text != "0.0.0.0";
-    case Kind::kPath:
-      return text.front() == '/' && !has_control(text);
-    case Kind::kUrl:
-      return is_url(text);
-    case Kind::kNetworks:
-      return is_network(text);
-    case Kind::kNodes:
-      return discovery::parse_nodes(text).has_value();
-    case Kind::kPlaces:
-      return is_places(text);
-    case Kind::kDay:
-      return end_of_day(text).has_value();
-    case Kind::kText:
-      if (std::string_view(row.name) == "postgres.settings")
-        return std::ranges::none_of(words_of(text, "\t\r\n"), has_control);
-      return !has_control(text);
-    case Kind::kSecrets:
-    case Kind::kPassword:
-      return !has_control(text);
-    case Kind::kChoice:
-      return contains(split(row.choices, '|'), text);
+      return {"1 to 64 letters, digits, '-' or '_' are needed", is_name};
     case Kind::kPort:
+      return {"a port from 1 to 65535 is needed"};
     case Kind::kNumber:
+      return {"a whole number from " + std::to_string(row.least) + " to " +
+              std::to_string(row.most) + " is needed"};
     case Kind::kDuration:
+      return {"a duration from " + to_text(Duration(row.least)) + " to " +
+              to_text(Duration(row.most)) + ", such as 500ms, 15s, 10m or 2h, is needed"};
     case Kind::kFlag:
-      break;
+      return {"true or false is needed"};
+    case Kind::kChoice:
+      return {joined(words_of(row.choices, "|"), " or ") + " is needed",
+              [&row](Text text) { return spelling::is_one_of(text, row.choices); }};
+    case Kind::kAddress:
+      return {"an IPv4 address such as 198.18.0.11 is needed",
+              [](Text text) { return is_ipv4(text) && text != "0.0.0.0"; }};
+    case Kind::kDay:
+      return {"a day such as 2026-12-24 is needed",
+              [](Text text) { return end_of_day(text).has_value(); }};
+    case Kind::kPath:
+      return {"an absolute path is needed",
+              [](Text text) { return text.starts_with('/') && !has_control(text); }};
+    case Kind::kUrl:
+      return {"http:// or https:// URLs without a query are needed", is_url};
+    case Kind::kText:
+    case Kind::kPassword:
+      return {"printable characters are needed", has_lines ? +is_lines : +is_line};
+    case Kind::kSecrets:
+      return {"at least " + std::to_string(kShortestSecret) + " printable characters are needed",
+              is_line};
+    case Kind::kNetworks:
+      return {"networks such as 198.18.0.0/15 are needed, with commas between them", is_network};
+    case Kind::kNodes:
+      return {"IPv4 addresses or host names are needed",
+              [](Text text) { return discovery::parse_nodes(text).has_value(); }};
+    case Kind::kPlaces:
+      return {
+          "clients, off, or nodes such as node-198-18-0-11 or 198.18.0.11 with commas between "
+          "them are needed",
+          is_places};
   }
-  return false;
+  std::unreachable();
 }
 
 // Writes the text to the field. There is one function for each type of field.
@@ -104,17 +124,17 @@ struct Setter {
   const std::string& text;
 
   bool operator()(std::string& field) const {
-    if (!is_allowed_text(row, text))
+    if (!demand_of(row).is_met(text))
       return false;
     field = text;
     return true;
   }
   bool operator()(std::vector<std::string>& field) const {
-    auto parts = split(text, ',');
+    auto parts = items_of(text);
     for (auto& part : parts) {
       while (row.kind == Kind::kUrl && !part.empty() && part.back() == '/')
         part.pop_back();
-      if (part.empty() || !is_allowed_text(row, part))
+      if (part.empty() || !demand_of(row).is_met(part))
         return false;
     }
     // One long secret is enough. While an operator replaces a short secret, both are in the list.
@@ -131,7 +151,7 @@ struct Setter {
     return true;
   }
   bool operator()(Duration& field) const {
-    const auto value = duration_from_text(text);
+    const auto value = spelling::duration(text);
     if (!value || value->count() < row.least || value->count() > row.most)
       return false;
     field = *value;
@@ -168,19 +188,6 @@ constexpr Unit kUnits[] = {
 
 }  // namespace
 
-std::optional<Duration> duration_from_text(const std::string& text) {
-  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const auto number = number_from_decimal(text.substr(0, digits));
-  for (const Unit& unit : kUnits) {
-    if (text.substr(digits) != unit.name || !number)
-      continue;
-    if (*number > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max() / unit.size))
-      return std::nullopt;
-    return Duration(static_cast<std::int64_t>(*number) * unit.size);
-  }
-  return std::nullopt;
-}
-
 std::string to_text(Duration duration) {
   if (duration.count() == 0)
     return "0s";
@@ -197,43 +204,7 @@ std::optional<WallPoint> end_of_day(const std::string& day) {
 }
 
 std::string allowed(const Row& row) {
-  switch (row.kind) {
-    case Kind::kName:
-      return "1 to 64 letters, digits, '-' or '_' are needed";
-    case Kind::kPort:
-      return "a port from 1 to 65535 is needed";
-    case Kind::kNumber:
-      return "a whole number from " + std::to_string(row.least) + " to " +
-             std::to_string(row.most) + " is needed";
-    case Kind::kDuration:
-      return "a duration from " + to_text(Duration(row.least)) + " to " +
-             to_text(Duration(row.most)) + ", such as 500ms, 15s, 10m or 2h, is needed";
-    case Kind::kFlag:
-      return "true or false is needed";
-    case Kind::kChoice:
-      return joined(split(row.choices, '|'), " or ") + " is needed";
-    case Kind::kAddress:
-      return "an IPv4 address such as 198.18.0.11 is needed";
-    case Kind::kDay:
-      return "a day such as 2026-12-24 is needed";
-    case Kind::kPath:
-      return "an absolute path is needed";
-    case Kind::kUrl:
-      return "http:// or https:// URLs without a query are needed";
-    case Kind::kText:
-    case Kind::kPassword:
-      return "printable characters are needed";
-    case Kind::kSecrets:
-      return "at least " + std::to_string(kShortestSecret) + " printable characters are needed";
-    case Kind::kNetworks:
-      return "networks such as 198.18.0.0/15 are needed, with commas between them";
-    case Kind::kNodes:
-      return "IPv4 addresses or host names are needed";
-    case Kind::kPlaces:
-      return "clients, off, or nodes such as node-198-18-0-11 or 198.18.0.11 with commas between "
-             "them are needed";
-  }
-  return "";
+  return demand_of(row).words;
 }
 
 bool set(Settings& settings, const Row& row, const std::string& text) {

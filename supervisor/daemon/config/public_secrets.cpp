@@ -11,20 +11,18 @@ namespace fluxpg::daemon {
 namespace {
 
 constexpr const char* kSecretVariables =
-    "CLUSTER_SECRET POSTGRES_REPLICATION_PASSWORD POSTGRES_SUPERUSER_PASSWORD POSTGRES_PASSWORD "
-    "IMPORT_FROM ALERT_WEBHOOK BACKUP_URL BACKUP_CIPHER_PASS BACKUP_S3_KEY_SECRET BACKUP_S3_TOKEN "
-    "BACKUP_S3_SSE_CUSTOMER_KEY BACKUP_AZURE_KEY BACKUP_SFTP_PRIVATE_KEY_PASSPHRASE";
+    "CLUSTER_SECRET|POSTGRES_REPLICATION_PASSWORD|POSTGRES_SUPERUSER_PASSWORD|POSTGRES_PASSWORD|"
+    "IMPORT_FROM|ALERT_WEBHOOK|BACKUP_URL|BACKUP_CIPHER_PASS|BACKUP_S3_KEY_SECRET|BACKUP_S3_TOKEN|"
+    "BACKUP_S3_SSE_CUSTOMER_KEY|BACKUP_AZURE_KEY|BACKUP_SFTP_PRIVATE_KEY_PASSPHRASE";
 // These have a key, or else the path of a file with it.
 constexpr const char* kKeyVariables =
-    "POSTGRES_TLS_KEY BACKUP_GCS_KEY BACKUP_SFTP_PRIVATE_KEY_FILE";
+    "POSTGRES_TLS_KEY|BACKUP_GCS_KEY|BACKUP_SFTP_PRIVATE_KEY_FILE";
 // A shorter value may stand in any other text by chance.
 constexpr std::size_t kUnmistakable = 12;
 
 bool is_secret_variable(const std::string& name, const std::string& value) {
-  const auto is_in = [&name](const char* names) {
-    return std::ranges::count(words_of(names, " "), name) != 0;
-  };
-  return !value.empty() && (is_in(kSecretVariables) || (is_in(kKeyVariables) && value[0] != '/'));
+  const bool is_key = spelling::is_one_of(name, kKeyVariables) && !value.starts_with('/');
+  return !value.empty() && (is_key || spelling::is_one_of(name, kSecretVariables));
 }
 
 struct ShownVariable {
@@ -36,11 +34,10 @@ struct ShownVariable {
 std::vector<ShownVariable> variables_in(const std::vector<std::string>& shown) {
   std::vector<ShownVariable> result;
   for (const std::string& assignment : shown) {
-    const std::size_t equals = assignment.find('=');
-    if (equals == std::string::npos)
+    if (!assignment.contains('='))
       continue;
-    const std::string name = spelling::trimmed(assignment.substr(0, equals));
-    const std::string value = assignment.substr(equals + 1);
+    const auto [typed, value] = cut_at(assignment, '=');
+    const std::string name = spelling::trimmed(typed);
     result.push_back({name, value});
     if (name != "BACKUP_URL")
       continue;

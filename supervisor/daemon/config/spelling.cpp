@@ -28,10 +28,6 @@ constexpr std::pair<const char*, double> kMilliseconds[] = {
     {"w|week|weeks", 604800e3}};
 constexpr double kMostMilliseconds = 1e12;  // fits into a Duration
 
-bool is_one_of(const std::string& word, const char* choices) {
-  return std::ranges::count(words_of(choices, "|"), word) != 0;
-}
-
 // For values that cannot contain " #".
 std::string bare(const std::string& text) {
   std::string value = unquoted(text);
@@ -68,6 +64,10 @@ std::string list(const Row& row, const std::string& text) {
 }
 
 }  // namespace
+
+bool is_one_of(const std::string& word, const char* choices) {
+  return std::ranges::count(words_of(choices, "|"), word) != 0;
+}
 
 std::string trimmed(const std::string& text) {
   std::string_view rest = text;

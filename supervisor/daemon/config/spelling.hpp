@@ -8,6 +8,9 @@
 
 namespace fluxpg::daemon::spelling {
 
+// `choices` is a text such as "on|off".
+bool is_one_of(const std::string& word, const char* choices);
+
 // Without blanks, line ends and byte order marks at either end.
 std::string trimmed(const std::string& text);
 // The same, and without quotes around the whole, which `docker run --env-file` leaves.

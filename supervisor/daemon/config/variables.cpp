@@ -8,6 +8,7 @@
 #include <cstring>
 #include <fstream>
 
+#include "base/search.hpp"
 #include "base/text.hpp"
 #include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -15,6 +16,8 @@
 namespace fluxpg::daemon {
 
 namespace {
+
+using spelling::is_one_of;
 
 constexpr std::size_t kLargestValue = 1 << 16;
 constexpr const char* kBackupSecrets =
@@ -31,14 +34,9 @@ constexpr const char* kWithoutRow =
     "BACKUP_FULL_EVERY|BACKUP_VERIFY_EVERY|POSTGRES_TLS_CERT|POSTGRES_TLS_CERT_FILE|POSTGRES_TLS_"
     "KEY|POSTGRES_TLS_KEY_FILE|PG_MAJORS";
 
-bool is_among(const std::string& name, const char* names) {
-  return std::ranges::count(words_of(names, "|"), name) != 0;
-}
-
 const Row* row_of(const std::string& name) {
-  const auto row =
-      std::ranges::find_if(table(), [&](const Row& each) { return is_among(name, each.env); });
-  return row == table().end() ? nullptr : &*row;
+  const auto rows = table();
+  return find_where(rows, [&](const Row& row) { return is_one_of(name, row.env); });
 }
 
 std::string clean_value(const std::string& name, const std::string& text) {
@@ -51,7 +49,7 @@ std::string clean_value(const std::string& name, const std::string& text) {
   if (name.ends_with("_TYPE") || name.ends_with("_STYLE") ||
       (name == "RESTORE" && word == "latest"))
     return word;
-  if (const auto on = spelling::flag(word); on && is_among(name, kBackupFlags))
+  if (const auto on = spelling::flag(word); on && is_one_of(name, kBackupFlags))
     return *on ? "y" : "n";
   if (const auto period = spelling::duration(word); period && name.ends_with("_EVERY")) {
     const bool may_be_month = word.ends_with('m') && *period <= minutes(12);
@@ -110,18 +108,16 @@ const std::vector<std::string>& variable_names() {
 }
 
 bool is_verbatim_variable(const std::string& name) {
-  const Row* row = row_of(name);
+  if (const Row* row = row_of(name))
+    return spelling::is_verbatim(*row);
   // The other keys of a store have fixed alphabets, without quotes or blanks.
-  return row != nullptr
-             ? spelling::is_verbatim(*row)
-             : is_among(
-                   name,
+  return is_one_of(name,
                    "BACKUP_CIPHER_PASS|BACKUP_S3_KEY_SECRET|BACKUP_SFTP_PRIVATE_KEY_PASSPHRASE");
 }
 
 bool may_come_from_file(const std::string& name) {
-  return is_verbatim_variable(name) || is_among(name, kBackupSecrets) ||
-         is_among(name, "CLUSTER_READER_KEY|ALERT_WEBHOOK|IMPORT_FROM|POSTGRES_INITDB_ARGS");
+  return is_verbatim_variable(name) || is_one_of(name, kBackupSecrets) ||
+         is_one_of(name, "CLUSTER_READER_KEY|ALERT_WEBHOOK|IMPORT_FROM|POSTGRES_INITDB_ARGS");
 }
 
 Expected<std::string, std::string> read_variable(const std::string& name,
@@ -176,9 +172,8 @@ Variables clean_variables(const Variables& typed) {
 Variables clean_own_environment() {
   Variables typed;
   for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-    const std::string text = *entry;
-    if (const std::size_t equals = text.find('='); equals != std::string::npos)
-      typed.emplace(text.substr(0, equals), text.substr(equals + 1));
+    if (std::string_view(*entry).contains('='))
+      typed.insert(cut_at(*entry, '='));
   }
   Variables clean = clean_variables(typed);
   for (const auto& [name, value] : typed)
