@@ -15,16 +15,6 @@ namespace fluxpg::daemon {
 
 namespace fs = std::filesystem;
 
-namespace {
-
-Expected<bool, std::string> nothing_there(const std::string& path, const std::error_code& error) {
-  if (!error || error == std::errc::no_such_file_or_directory)
-    return false;
-  return std::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
-}
-
-}  // namespace
-
 // A failed join leaves member/snap without a log, which is no data. `0.tmp` is a file that etcd
 // prepares for later.
 Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
@@ -34,7 +24,9 @@ Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
     if (it->path().extension() == ".wal")
       return true;
   }
-  return nothing_there(log, error);
+  if (error && error != std::errc::no_such_file_or_directory)
+    return unexpected(log + " cannot be read: " + error.message() + ".");
+  return false;
 }
 
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {

@@ -17,31 +17,29 @@ namespace fluxpg::daemon {
 namespace {
 
 std::unexpected<std::string> failed(const std::string& what, const std::string& path) {
-  return std::unexpected<std::string>(path + " cannot be " + what + ": " + std::strerror(errno) +
-                                      ".");
+  return unexpected(path + " cannot be " + what + ": " + std::strerror(errno) + ".");
 }
 
 bool write_all(int fd, std::string_view content) {
-  std::size_t done = 0;
-  while (done < content.size()) {
-    const ssize_t n = ::write(fd, content.data() + done, content.size() - done);
+  while (!content.empty()) {
+    const ssize_t n = ::write(fd, content.data(), content.size());
     if (n < 0 && errno == EINTR)
       continue;
     if (n <= 0)
       return false;
-    done += static_cast<std::size_t>(n);
+    content.remove_prefix(static_cast<std::size_t>(n));
   }
   return true;
 }
 
-std::string directory_of(const std::string& path) {
-  const auto parent = std::filesystem::path(path).parent_path().string();
-  return parent.empty() ? "." : parent;
-}
-
-bool sync_directory(const std::string& path) {
-  const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  return directory && ::fsync(directory.get()) == 0;
+// Makes the name of this file durable.
+Done sync_name(const std::string& path) {
+  const auto parent = std::filesystem::path(path).parent_path();
+  const Descriptor directory(
+      ::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!directory || ::fsync(directory.get()) != 0)
+    return failed("made durable", path);
+  return {};
 }
 
 // Changes the owner of a file, if fluxpgd is root and the user exists.
@@ -80,8 +78,7 @@ Expected<std::string, std::string> read_file(const std::string& path, std::size_
       return content;
     content.append(buffer.data(), static_cast<std::size_t>(n));
     if (content.size() > max_bytes)
-      return std::unexpected<std::string>(path + " is larger than " + std::to_string(max_bytes) +
-                                          " bytes.");
+      return unexpected(path + " is larger than " + std::to_string(max_bytes) + " bytes.");
   }
 }
 
@@ -102,9 +99,7 @@ Done write_atomically(const std::string& path, std::string_view content, mode_t 
   }
   if (::rename(temporary.c_str(), path.c_str()) != 0)
     return failed("replaced", path);
-  if (!sync_directory(directory_of(path)))
-    return failed("made durable", path);
-  return {};
+  return sync_name(path);
 }
 
 Expected<bool, std::string> write_if_changed(const std::string& path, const std::string& content,
@@ -130,25 +125,20 @@ Done write_in_place(const std::string& path, std::string_view content) {
 
 Done make_directories(const std::string& path, mode_t mode) {
   std::error_code error;
-  if (!std::filesystem::create_directories(path, error)) {
-    if (error)
-      return std::unexpected<std::string>("The directory " + path +
-                                          " cannot be made: " + error.message() + ".");
-    return {};
-  }
-  if (::chmod(path.c_str(), mode) != 0)
+  const bool is_new = std::filesystem::create_directories(path, error);
+  if (error)
+    return unexpected("The directory " + path + " cannot be made: " + error.message() + ".");
+  if (is_new && ::chmod(path.c_str(), mode) != 0)
     return failed("protected", path);
   return {};
 }
 
 Done rename_durably(const std::string& from, const std::string& to) {
   if (std::filesystem::exists(to))
-    return std::unexpected<std::string>(from + " cannot be renamed: " + to + " exists already.");
+    return unexpected(from + " cannot be renamed: " + to + " exists already.");
   if (::rename(from.c_str(), to.c_str()) != 0)
     return failed("renamed to " + to, from);
-  if (!sync_directory(directory_of(to)))
-    return failed("made durable", to);
-  return {};
+  return sync_name(to);
 }
 
 }  // namespace fluxpg::daemon

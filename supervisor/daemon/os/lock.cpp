@@ -14,11 +14,10 @@ Expected<Lock, Lock::Refused> Lock::take(const std::string& path) {
     return unexpected(Refused{path + " cannot be opened: " + std::strerror(errno) + "."});
   if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0)
     return Lock(std::move(file));
-  const bool held = errno == EWOULDBLOCK;
-  const std::string why = std::strerror(errno);
-  if (held)
+  if (errno == EWOULDBLOCK)
     return unexpected(
         Refused{"Another fluxpgd already runs on this data: it holds " + path + ".", true});
+  const std::string why = std::strerror(errno);
   return unexpected(Refused{path + " cannot be locked: " + why + "."});
 }
 

@@ -43,6 +43,21 @@ std::string digest_of_pairs(const Settings& settings) {
   return std::to_string(std::hash<std::string>()(all)) + "\n";
 }
 
+struct TlsFile {
+  std::string path;
+  std::string content;
+  mode_t mode = 0644;
+  std::string owner = {};
+};
+
+Done write_each(std::initializer_list<TlsFile> files) {
+  for (const TlsFile& file : files) {
+    if (Done done = write_atomically(file.path, file.content, file.mode, file.owner); !done)
+      return done;
+  }
+  return {};
+}
+
 }  // namespace
 
 Expected<ClusterKeys, std::string> derive_cluster_keys(const Settings& settings) {
@@ -99,44 +114,31 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
     made_for.append(" ").append(name);
   made_for.append("\n").append(render::ca_certificate(keys.ca_seeds.front(), settings.app));
 
-  auto done = make_directories(settings.etcd_tls_dir, 0755);
-  const render::TlsFiles files = etcd_tls(settings);
+  const render::TlsFiles etcd = etcd_tls(settings);
+  const render::TlsFiles patroni = patroni_tls(settings);
+  const PostgresTls postgres = postgres_tls(settings);
   const std::string marker = settings.etcd_tls_dir + "/made-for";
+  Done done = make_directories(settings.etcd_tls_dir, 0755);
   if (done)
-    done = write_atomically(files.ca, trusted, 0644);
-  if (done)
-    done = write_atomically(postgres_tls(settings).ca, trusted_by_clients, 0644);
-  const auto before = read_file(marker);
-  if (!done || (before && *before == made_for + digest_of_pairs(settings)))
+    done = write_each({{etcd.ca, trusted}, {postgres.ca, trusted_by_clients}});
+  if (!done || read_file(marker) == made_for + digest_of_pairs(settings))
     return done;
 
-  const render::NodePairs pairs =
+  const auto [server, client] =
       render::mint(keys.ca_seeds.front(), settings.app, self.host_name, addresses, serial);
-  const std::string patroni_crt = patroni_tls(settings).client_certificate;
-  const std::string patroni_key = patroni_tls(settings).client_key;
-  done = write_atomically(files.server_certificate, pairs.server.certificate, 0644);
-  if (done)
-    done = write_atomically(files.server_key, pairs.server.key, kPrivate, settings.etcd_user);
-  if (done)
-    done = write_atomically(files.client_certificate, pairs.client.certificate, 0644);
-  if (done)
-    done = write_atomically(files.client_key, pairs.client.key, kPrivate, settings.etcd_user);
-  if (done)
-    done = write_atomically(patroni_crt, pairs.client.certificate, 0644);
-  if (done)
-    done = write_atomically(patroni_key, pairs.client.key, kPrivate, settings.patroni_user);
-  const render::Pair postgres =
+  const render::Pair database =
       render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name,
                             {reached_at.begin(), reached_at.end()}, serial);
-  if (done)
-    done = write_atomically(postgres_tls(settings).certificate, postgres.certificate, 0644);
-  if (done)
-    done =
-        write_atomically(postgres_tls(settings).key, postgres.key, kPrivate, settings.patroni_user);
+  done = write_each({{etcd.server_certificate, server.certificate},
+                     {etcd.server_key, server.key, kPrivate, settings.etcd_user},
+                     {etcd.client_certificate, client.certificate},
+                     {etcd.client_key, client.key, kPrivate, settings.etcd_user},
+                     {patroni.client_certificate, client.certificate},
+                     {patroni.client_key, client.key, kPrivate, settings.patroni_user},
+                     {postgres.certificate, database.certificate},
+                     {postgres.key, database.key, kPrivate, settings.patroni_user}});
   // Written last, so that a crash before this creates them again.
-  if (done)
-    done = write_atomically(marker, made_for + digest_of_pairs(settings), 0644);
-  return done;
+  return done ? write_atomically(marker, made_for + digest_of_pairs(settings), 0644) : done;
 }
 
 bool has_pool(const Settings& settings) {

@@ -1,10 +1,11 @@
 #include "supervisor/daemon/os/state_file.hpp"
 
+#include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
+#include <utility>
 
-#include "base/check.hpp"
 #include "base/input.hpp"
-#include "base/names.hpp"
 #include "base/text.hpp"
 
 namespace fluxpg::daemon {
@@ -65,38 +66,16 @@ verdict::FoundingPlan plan_from(const json& value) {
   return plan;
 }
 
-const char* stage_text(supervisor::LeaveState::Stage stage) {
-  return name_of(stage, {"hands-over", "consents", "left"});
-}
+// In the order of their enums.
+constexpr std::array kLeaveStages{"hands-over", "consents", "left"};
+constexpr std::array kAbsences{"none", "was-down", "was-unlisted"};
 
-supervisor::LeaveState::Stage stage_from(const std::string& text) {
-  using Stage = supervisor::LeaveState::Stage;
-  for (const Stage stage : {Stage::kHandsOver, Stage::kConsents, Stage::kLeft}) {
-    if (text == stage_text(stage))
-      return stage;
-  }
-  throw std::invalid_argument("the stage of a leave is unknown");
-}
-
-const char* absence_text(supervisor::Absence absence) {
-  return name_of(absence, {"none", "was-down", "was-unlisted"});
-}
-
-supervisor::Absence absence_from(const std::string& text) {
-  using supervisor::Absence;
-  for (const Absence absence : {Absence::kNone, Absence::kWasDown, Absence::kWasUnlisted}) {
-    if (text == absence_text(absence))
-      return absence;
-  }
-  throw std::invalid_argument("the kind of an absence is unknown");
-}
-
-json to_json(const std::optional<verdict::FoundingPlan>& plan) {
-  return plan ? to_json(*plan) : json();
-}
-
-std::optional<verdict::FoundingPlan> plan_if_any(const json& value) {
-  return value.is_null() ? std::nullopt : std::optional(plan_from(value));
+template <class Enum>
+Enum enum_from(const std::string& text, const auto& names, const std::string& what) {
+  const auto found = std::ranges::find(names, text);
+  if (found == names.end())
+    throw std::invalid_argument(what + " is unknown");
+  return static_cast<Enum>(found - names.begin());
 }
 
 json to_json(const supervisor::ClusterMemory& memory) {
@@ -166,7 +145,7 @@ json to_json(const life::Abandoning& state) {
 json to_json(const life::Member& state) {
   return {{"memory", to_json(state.memory)},
           {"member", to_text(state.id)},
-          {"plan", to_json(state.plan)}};
+          {"plan", state.plan ? to_json(*state.plan) : json()}};
 }
 json to_json(const life::Evicted& state) {
   return {{"memory", to_json(state.memory)}};
@@ -179,8 +158,10 @@ json to_json(const life::Restored& state) {
 }
 
 life::Member member_from(const json& value) {
-  return {memory_from(value.at("memory")), MemberId{hex_from(value.at("member"))},
-          plan_if_any(value.at("plan"))};
+  life::Member member{memory_from(value.at("memory")), MemberId{hex_from(value.at("member"))}};
+  if (const json& plan = value.at("plan"); !plan.is_null())
+    member.plan = plan_from(plan);
+  return member;
 }
 
 supervisor::LifeCycle life_from(const json& value) {
@@ -268,7 +249,7 @@ std::string state_to_json(const supervisor::NodeState& state) {
                 {"must_compare_wal", state.must_compare_wal},
                 {"has_met_database", state.has_met_database},
                 {"has_resigned", state.has_resigned},
-                {"absence", absence_text(state.absence)},
+                {"absence", kAbsences.at(std::to_underlying(state.absence))},
                 {"complete_until_ms", state.complete_until_ms},
                 {"has_untold_loss", state.has_untold_loss}};
   for (const supervisor::Peer& peer : state.peers) {
@@ -276,7 +257,7 @@ std::string state_to_json(const supervisor::NodeState& state) {
         {{"node", to_text(peer.id)}, {"address", peer.address}, {"gossip_port", peer.gossip_port}});
   }
   if (state.leave)
-    value["leave"] = {{"stage", stage_text(state.leave->stage)},
+    value["leave"] = {{"stage", kLeaveStages.at(std::to_underlying(state.leave->stage))},
                       {"since_ms", state.leave->since_ms}};
   return value.dump(1) + "\n";
 }
@@ -337,15 +318,17 @@ Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& tex
                              static_cast<std::uint16_t>(port)});
     }
     if (const json& leave = value.at("leave"); !leave.is_null()) {
-      state.leave = supervisor::LeaveState{stage_from(leave.at("stage").get<std::string>()),
-                                           whole_number<std::int64_t>(leave, "since_ms")};
+      const auto stage = enum_from<supervisor::LeaveState::Stage>(
+          leave.at("stage").get<std::string>(), kLeaveStages, "the stage of a leave");
+      state.leave = supervisor::LeaveState{stage, whole_number<std::int64_t>(leave, "since_ms")};
     }
     // The first files of format 2 lack these.
     state.clones_postgres = value.value("clones_postgres", false);
     state.must_compare_wal = value.value("must_compare_wal", false);
     state.has_met_database = value.value("has_met_database", false);
     state.has_resigned = value.value("has_resigned", false);
-    state.absence = absence_from(value.value("absence", "none"));
+    state.absence = enum_from<supervisor::Absence>(value.value("absence", "none"), kAbsences,
+                                                   "the kind of an absence");
     state.complete_until_ms = value.value("complete_until_ms", std::int64_t{0});
     state.has_untold_loss = value.value("has_untold_loss", false);
     // A first start with a wrong APP_NAME finds no other node, and its user must be able to correct

@@ -12,6 +12,7 @@
 #include <memory>
 #include <string_view>
 
+#include "base/descriptor.hpp"
 #include "base/text.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
@@ -67,18 +68,13 @@ bool is_sound(char* page, std::uint32_t block) {
 // Some file systems refuse to read past their cache.
 ssize_t read_directly(const std::string& file, char* into, std::size_t bytes,
                       std::uint64_t offset) {
-  ssize_t got = -EINVAL;
-  for (const int direct : {O_DIRECT, 0}) {
-    if (got != -EINVAL)
-      break;
-    const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | direct);
-    got = fd < 0 ? -1 : ::pread(fd, into, bytes, static_cast<off_t>(offset));
-    if (got < 0)
-      got = -errno;
-    if (fd >= 0)
-      ::close(fd);
-  }
-  return got;
+  const auto read_with = [&](int flags) -> ssize_t {
+    const Descriptor fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | flags));
+    const ssize_t got = fd ? ::pread(fd.get(), into, bytes, static_cast<off_t>(offset)) : -1;
+    return got < 0 ? -errno : got;
+  };
+  const ssize_t got = read_with(O_DIRECT);
+  return got == -EINVAL ? read_with(0) : got;
 }
 
 }  // namespace
@@ -113,8 +109,10 @@ PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64
       step = kPageSize;
       continue;
     }
-    if (got == -EIO)
-      blame(0), out.bytes += kPageSize;
+    if (got == -EIO) {
+      blame(0);
+      out.bytes += kPageSize;
+    }
     out.failed = got < 0 && got != -EIO && got != -ENOENT;
     for (std::size_t at = 0; static_cast<ssize_t>(at + kPageSize) <= got && !out.bad;
          at += kPageSize, out.bytes += kPageSize) {
@@ -140,20 +138,19 @@ bool is_map(const std::string& path) {
 }
 
 void clear_bad_pages(const std::string& data_dir, const std::string& path) {
-  const int fd = is_map(path)
-                     ? ::open((data_dir + "/" + path).c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)
-                     : -1;
-  if (fd < 0)
+  if (!is_map(path))
+    return;
+  const Descriptor fd(::open((data_dir + "/" + path).c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+  if (!fd)
     return;
   const std::array<char, kPageSize> zeros{};
   for (Place from{path, 0};
        const auto bad = read_pages(data_dir, from, kPagesOfAFile * kPageSize).bad;) {
-    if (::pwrite(fd, zeros.data(), zeros.size(), static_cast<off_t>(bad->place.offset)) < 0)
+    if (::pwrite(fd.get(), zeros.data(), zeros.size(), static_cast<off_t>(bad->place.offset)) < 0)
       break;
     from.offset = bad->place.offset + kPageSize;
   }
-  ::fsync(fd);
-  ::close(fd);
+  ::fsync(fd.get());
 }
 
 Relation relation_of(const std::string& path) {
