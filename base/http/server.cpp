@@ -8,7 +8,6 @@
 #include <sys/timerfd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <deque>
@@ -123,10 +122,8 @@ class PollingServer final : public Server {
 
   static MHD_Result on_accept(void* self, const sockaddr* peer, socklen_t) {
     const Admits& admits = static_cast<PollingServer*>(self)->admits_;
-    std::array<char, INET_ADDRSTRLEN> address{};
-    ::inet_ntop(AF_INET, &reinterpret_cast<const sockaddr_in*>(peer)->sin_addr, address.data(),
-                INET_ADDRSTRLEN);
-    return !admits || admits(address.data()) ? MHD_YES : MHD_NO;
+    const in_addr address = reinterpret_cast<const sockaddr_in*>(peer)->sin_addr;
+    return !admits || admits(::inet_ntoa(address)) ? MHD_YES : MHD_NO;
   }
 
   static void on_connection(void* self, MHD_Connection* connection, void**,

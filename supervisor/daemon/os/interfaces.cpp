@@ -6,7 +6,6 @@
 #include <netinet/in.h>
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <sstream>
 
@@ -15,7 +14,7 @@ namespace fluxpg::daemon {
 namespace {
 
 bool is_loopback(const std::string& address) {
-  return address.rfind("127.", 0) == 0;
+  return address.starts_with("127.");
 }
 
 }  // namespace
@@ -28,10 +27,8 @@ std::vector<std::string> interface_addresses() {
   for (const ifaddrs* i = list; i != nullptr; i = i->ifa_next) {
     if (i->ifa_addr == nullptr || i->ifa_addr->sa_family != AF_INET || (i->ifa_flags & IFF_UP) == 0)
       continue;
-    std::array<char, INET_ADDRSTRLEN> text{};
-    ::inet_ntop(AF_INET, &reinterpret_cast<const sockaddr_in*>(i->ifa_addr)->sin_addr, text.data(),
-                text.size());
-    addresses.emplace_back(text.data());
+    addresses.emplace_back(
+        ::inet_ntoa(reinterpret_cast<const sockaddr_in*>(i->ifa_addr)->sin_addr));
   }
   ::freeifaddrs(list);
   std::stable_partition(addresses.begin(), addresses.end(),
@@ -45,12 +42,8 @@ std::string default_gateway(const std::string& routes) {
   std::istringstream words(routes);
   std::string network;
   for (std::string word; words >> word; network = word) {
-    if (network != "00000000" || word == "00000000" || word.size() != 8)
-      continue;
-    const in_addr address{static_cast<in_addr_t>(std::stoul(word, nullptr, 16))};
-    std::array<char, INET_ADDRSTRLEN> text{};
-    ::inet_ntop(AF_INET, &address, text.data(), text.size());
-    return text.data();
+    if (network == "00000000" && word != "00000000" && word.size() == 8)
+      return ::inet_ntoa({static_cast<in_addr_t>(std::stoul(word, nullptr, 16))});
   }
   return "127.0.0.1";
 }
@@ -63,11 +56,8 @@ std::vector<std::string> attached_networks(const std::string& routes) {
     in_addr_t network = 0, gateway = 0, mask = 0;
     std::istringstream(line) >> std::hex >> skipped >> network >> gateway >> skipped >> skipped >>
         skipped >> skipped >> mask;
-    if (gateway != 0 || mask == 0)
-      continue;
-    std::array<char, INET_ADDRSTRLEN> text{};
-    ::inet_ntop(AF_INET, &network, text.data(), text.size());
-    networks.push_back(text.data() + ("/" + std::to_string(std::popcount(mask))));
+    if (gateway == 0 && mask != 0)
+      networks.push_back(::inet_ntoa({network}) + ("/" + std::to_string(std::popcount(mask))));
   }
   return networks;
 }
@@ -78,8 +68,7 @@ Expected<std::string, std::string> listen_address(const std::string& configured,
   if (!configured.empty())
     return configured;
   // Programs can listen on every 127.x.y.z, although the interface only shows 127.0.0.1.
-  if (is_loopback(advertised) ||
-      std::find(interfaces.begin(), interfaces.end(), advertised) != interfaces.end())
+  if (is_loopback(advertised) || std::ranges::contains(interfaces, advertised))
     return advertised;
   if (!interfaces.empty() && !is_loopback(interfaces.front()))
     return interfaces.front();

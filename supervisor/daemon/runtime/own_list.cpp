@@ -3,8 +3,6 @@
 #include <arpa/inet.h>
 #include <netdb.h>
 
-#include <array>
-
 #include "base/search.hpp"
 #include "discovery/node_list.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
@@ -27,12 +25,8 @@ int ask_resolver(const std::string& name, int family, discovery::Addresses& foun
   addrinfo* list = nullptr;
   if (const int error = ::getaddrinfo(name.c_str(), nullptr, &wanted, &list); error != 0)
     return error;
-  for (const addrinfo* each = list; each != nullptr && family == AF_INET; each = each->ai_next) {
-    std::array<char, INET_ADDRSTRLEN> text{};
-    found.emplace(::inet_ntop(AF_INET,
-                              &reinterpret_cast<const sockaddr_in*>(each->ai_addr)->sin_addr,
-                              text.data(), text.size()));
-  }
+  for (const addrinfo* each = list; each != nullptr && family == AF_INET; each = each->ai_next)
+    found.emplace(::inet_ntoa(reinterpret_cast<const sockaddr_in*>(each->ai_addr)->sin_addr));
   ::freeaddrinfo(list);
   return 0;
 }
