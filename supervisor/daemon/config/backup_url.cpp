@@ -88,8 +88,8 @@ Expected<Variables, std::string> parts_of(const std::string& url) {
     const auto [option, value] = cut_at(assignment, '=');
     const std::string name = variable_of(option);
     if (name.empty() || value.empty() || !parts.emplace(name, value).second)
-      return unexpected(std::string(
-          "BACKUP_URL needs options such as ?region=auto&uri-style=path, and each only once."));
+      return unexpected(
+          "BACKUP_URL needs options such as ?region=auto&uri-style=path, and each only once.");
   }
   return parts;
 }
@@ -106,8 +106,7 @@ Expected<Variables, std::string> variables_of_backup_url(const std::string& url,
   for (auto& [name, value] : *parts) {
     const auto decoded = decoded_part(value);
     if (!decoded)
-      return unexpected(
-          std::string("BACKUP_URL has a control character or a wrong %. Write a % as %25."));
+      return unexpected("BACKUP_URL has a control character or a wrong %. Write a % as %25.");
     value = in_clean_form(name, *decoded);
     const auto other = beside.find(name);
     if (other != beside.end() && in_clean_form(name, other->second) != value)

@@ -1,6 +1,5 @@
 #include "supervisor/daemon/config/mounts.hpp"
 
-#include <sstream>
 #include <vector>
 
 #include "base/text.hpp"
@@ -14,8 +13,7 @@ std::string why_not_lasting(const std::string& folder) {
   constexpr std::size_t kAnonymousName = 64;
   std::string deepest;
   std::string why;
-  std::istringstream mounts(read_file("/proc/self/mountinfo").value_or(""));
-  for (std::string line; std::getline(mounts, line);) {
+  for (const std::string& line : words_of(read_file("/proc/self/mountinfo").value_or(""), "\n")) {
     const std::vector<std::string> fields = words_of(line, " ");
     if (fields.size() <= kMountPoint || !(folder + "/").starts_with(fields[kMountPoint] + "/"))
       continue;

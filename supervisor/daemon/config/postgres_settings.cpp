@@ -48,11 +48,14 @@ class EntryScanner {
 
   // Moves to the next entry. False at the end of the line.
   bool more() {
-    while (skip(" \t,"), rest_.starts_with('#') && !of_file_) {
+    skip(" \t,");
+    while (rest_.starts_with('#') && !of_file_) {
       take(rest_.find_first_of(",="));
-      if (skip("= \t"); rest_.starts_with('\''))
+      skip("= \t");
+      if (rest_.starts_with('\''))
         quoted_value();
       take(rest_.find(','));
+      skip(" \t,");
     }
     return !rest_.empty() && !rest_.starts_with('#');
   }

@@ -14,15 +14,11 @@ constexpr std::size_t kLeastSecret = 16;   // an untrusted client can test guess
 constexpr std::size_t kLeastPassword = 8;  // each guess needs a login
 constexpr std::size_t kLeastCharacters = 6;
 
-// Words from published examples. A random hexadecimal or Base64 secret is very unlikely to contain
-// one.
-constexpr const char* kPublished[] = {"password", "secret",  "change",  "make-",
-                                      "your-",    "example", "postgres"};
-
 bool can_be_guessed(const std::string& secret, std::size_t least) {
   const std::string text = lower_case(secret);
-  if (std::any_of(std::begin(kPublished), std::end(kPublished),
-                  [&](const char* word) { return text.find(word) != std::string::npos; }))
+  // Words from published examples. A random hexadecimal or Base64 secret is very unlikely to
+  // contain one.
+  if (mentions(text, {"password", "secret", "change", "make-", "your-", "example", "postgres"}))
     return true;
   std::size_t period = 1;  // "abcabcab" is as easy to guess as "abc"
   while (period < text.size() &&

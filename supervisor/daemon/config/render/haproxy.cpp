@@ -3,9 +3,9 @@
 #include <fluxpg/contract.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "base/ids.hpp"
+#include "base/text.hpp"
 
 namespace fluxpg::render {
 
@@ -80,8 +80,7 @@ std::string backend_text(const Backend& backend, const ProxySlots& slots) {
 // does not lift its limits.
 std::string applications(const std::string& trusted_networks) {
   std::string result = "127.0.0.1";
-  std::istringstream networks(trusted_networks);
-  for (std::string network; networks >> network;)
+  for (const std::string& network : words_of(trusted_networks, " "))
     result += " " + (network.ends_with("/0") ? std::string(kPrivateNetworks) + " 198.18.0.0/15"
                                              : network);
   return result;
@@ -147,13 +146,9 @@ ProxySlots slots_from_haproxy(std::string_view answer) {
   constexpr std::size_t kName = 3, kAddress = 4, kSet = 6, kPort = 18;
   constexpr std::uint64_t kInMaintenance = 1;
   ProxySlots slots(kProxySlots);
-  std::istringstream lines{std::string(answer)};
-  for (std::string line; std::getline(lines, line);) {
-    std::istringstream words(line);
-    std::vector<std::string> fields;
-    for (std::string word; words >> word;)
-      fields.push_back(word);
-    if (fields.size() <= kPort || fields[kName].rfind("node", 0) != 0)
+  for (const std::string& line : words_of(answer, "\n")) {
+    const std::vector<std::string> fields = words_of(line, " \t\r");
+    if (fields.size() <= kPort || !fields[kName].starts_with("node"))
       continue;
     const auto slot = number_from_decimal(fields[kName].substr(4));
     const auto set = number_from_decimal(fields[kSet]);
