@@ -59,7 +59,7 @@ void UpgradeAttempt::prepare(const Now& now, const Observation& observed,
   if (!leads || state_->attempts.excused != refused_while_excused_)
     refusal_.clear();
   const bool is_due = leads && is_wanted && is_allowed && !observed.stopping;
-  if (!is_due || state_->running || !state_->reports.obstacle(now, observed, cluster).empty()) {
+  if (!is_due || state_->running || !obstacle_to_upgrade(now, observed, cluster, *view_).empty()) {
     stage_ = UpgradeStage::kNone;
     return;
   }
@@ -122,7 +122,7 @@ std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation&
     return name + " lost Patroni's leader key";
   if (observed.view.database_revision() > lock_.patroni.database_revision)
     return "a standby was interrupted, or did not hear " + name;
-  if (second_ && state_->reports.of(second_) == nullptr)
+  if (second_ && view_->part_of<UpgradeReport>(second_) == nullptr)
     return lock_.second + " did not answer";
   const bool is_unconfirmed = stage_ > UpgradeStage::kStops && !second_has_all_;
   if (is_unconfirmed && now.boot - since_ >= kNodesAnswerWithin)
@@ -153,8 +153,9 @@ void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effect
     if (all_have_noted())
       run(UpgradeStage::kStops, UpgradeStep::kStop);
   } else if (stage_ == UpgradeStage::kStops) {
-    held_revision_ == 0 ? write(now, observed, UpgradeWrite::kHold, out)
-                        : run(UpgradeStage::kBuilds, UpgradeStep::kBuild);
+    if (held_revision_ == 0)
+      return write(now, observed, UpgradeWrite::kHold, out);
+    run(UpgradeStage::kBuilds, UpgradeStep::kBuild);
   } else if (stage_ == UpgradeStage::kBuilds && needs_copy) {
     enter(now, UpgradeStage::kCopies);
   } else if (stage_ <= UpgradeStage::kCopies) {
@@ -173,7 +174,7 @@ void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effect
 bool UpgradeAttempt::all_have_noted() const {
   const std::uint32_t attempt = state_->attempts.begun;
   const auto has_noted = [&](const NodeId& node) {
-    const UpgradeReport* report = state_->reports.of(node);
+    const auto* report = view_->part_of<UpgradeReport>(node);
     return report != nullptr && report->saved == attempt;
   };
   return state_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted);
@@ -187,16 +188,16 @@ bool UpgradeAttempt::second_is_furthest() const {
   const auto end_of = [](const health::Report* report) {
     return std::max(report->received, report->replayed);
   };
-  const health::Report* second = vitals_->report_of(second_);
+  const health::Report* second = view_->report_of(second_);
   return second != nullptr && std::ranges::all_of(standbys_, [&](const NodeId& node) {
-           const health::Report* other = vitals_->report_of(node);
+           const health::Report* other = view_->report_of(node);
            const bool is_final = other != nullptr && other->answers && !other->streams;
            return is_final && end_of(other) <= end_of(second);
          });
 }
 
 std::string UpgradeAttempt::ready_on_second() const {
-  const UpgradeReport* report = state_->reports.of(second_);
+  const auto* report = view_->part_of<UpgradeReport>(second_);
   return report == nullptr ? "" : report->ready;
 }
 
@@ -266,7 +267,7 @@ void UpgradeAttempt::take(UpgradeWrite write, const EtcdReply& reply) {
 // that fails, a standby takes over.
 void UpgradeAttempt::await_primary(const Now& now, const Observation& observed,
                                    const record::PatroniCluster& cluster) {
-  const health::Report* own = vitals_->report_of(observed.self());
+  const health::Report* own = view_->report_of(observed.self());
   const bool is_back =
       !state_->has_work() && own != nullptr && own->primary && own->answers && own->sick.empty();
   const bool is_replaced = cluster.primary != observed.config.name;

@@ -5,16 +5,37 @@
 // usual failover brings the old version back.
 #pragma once
 
+#include "base/check.hpp"
 #include "supervisor/core/postgres/maintenance/moves.hpp"
-#include "supervisor/core/postgres/upgrade/upgrade_state.hpp"
+#include "supervisor/core/postgres/upgrade/reports.hpp"
 
 namespace fluxpg::supervisor {
+
+// What each node has: its disk, the step that runs on it, and what it knows of the attempts.
+struct UpgradeState {
+  UpgradeDiskSeen disk;
+  std::optional<UpgradeStep> running;
+  UpgradeAttempts attempts;
+
+  void run(RunUpgradeStep order, Effects& out) {
+    CHECK(!running || order.step == UpgradeStep::kDiscard);
+    running = order.step;
+    out.push(std::move(order));
+  }
+  // The first reason stays. The primary gives up when it hears of one.
+  void fail(const std::string& why) {
+    if (attempts.failure.empty())
+      attempts.failure = why;
+  }
+  // A rehearsal leaves nothing behind. Any other step counts at once, because the disk is seen only
+  // later.
+  bool has_work() const { return disk.has_work || (running && running != UpgradeStep::kCheck); }
+};
 
 class UpgradeAttempt {
  public:
   // Both must outlive this object.
-  UpgradeAttempt(UpgradeState& state, const ClusterView& vitals)
-      : state_(&state), vitals_(&vitals) {}
+  UpgradeAttempt(UpgradeState& state, const ClusterView& view) : state_(&state), view_(&view) {}
 
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
             Effects& out);
@@ -44,7 +65,7 @@ class UpgradeAttempt {
   etcd::Txn decision(const AgentConfig& config) const;
 
   UpgradeState* state_;
-  const ClusterView* vitals_;
+  const ClusterView* view_;
   UpgradeStage stage_ = UpgradeStage::kNone;
   TimePoint since_{};
 

@@ -49,23 +49,28 @@ std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now,
   return nodes;
 }
 
-std::optional<UpgradeReports::Leading> UpgradeReports::leading() const {
-  const auto reports = all();
+std::optional<LeadingAttempt> leading_attempt(const ClusterView& view) {
+  const auto reports = view.parts<UpgradeReport>();
   const auto found =
       std::ranges::max_element(reports, {}, [](const auto& each) { return each.second->stage; });
   if (found == reports.end() || found->second->stage == UpgradeStage::kNone)
     return std::nullopt;
-  return Leading{found->first, *found->second};
+  return LeadingAttempt{found->first, *found->second};
 }
 
-std::string UpgradeReports::obstacle(const Now& now, const Observation& observed,
-                                     const record::PatroniCluster& cluster) const {
+UpgradeStage leading_stage(const ClusterView& view) {
+  const auto leading = leading_attempt(view);
+  return leading ? leading->report.stage : UpgradeStage::kNone;
+}
+
+std::string obstacle_to_upgrade(const Now& now, const Observation& observed,
+                                const record::PatroniCluster& cluster, const ClusterView& view) {
   if (!observed.listing.has_good_answer() || observed.instances == 0)
     return "the list of nodes";
   auto silent = observed.listing.listed(now);
   for (const gossip::NodeInfo* node : upgrade_participants(now, observed, cluster)) {
     silent.erase(node->address);
-    const UpgradeReport* report = of(node->id);
+    const auto* report = view.part_of<UpgradeReport>(node->id);
     std::string lack =
         lack_of(node->name, report == nullptr ? UpgradeReport{} : *report, observed.config.upgrade);
     if (!lack.empty())

@@ -19,32 +19,16 @@ std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now,
                                                           const Observation& observed,
                                                           const record::PatroniCluster& cluster);
 
-class UpgradeReports {
- public:
-  // `view` must outlive this object.
-  explicit UpgradeReports(const ClusterView& view) : view_(&view) {}
-
-  struct Leading {
-    NodeId node;
-    const UpgradeReport& report;
-  };
-
-  ClusterView::Parts<UpgradeReport> all() const { return view_->parts<UpgradeReport>(); }
-  // nullptr: it has said nothing lately.
-  const UpgradeReport* of(const NodeId& node) const { return view_->part_of<UpgradeReport>(node); }
-  // The node whose attempt has come furthest. nullopt: none makes one.
-  std::optional<Leading> leading() const;
-  UpgradeStage stage() const {
-    const auto found = leading();
-    return found ? found->report.stage : UpgradeStage::kNone;
-  }
-
-  // What an attempt must wait for. Empty: nothing.
-  std::string obstacle(const Now& now, const Observation& observed,
-                       const record::PatroniCluster& cluster) const;
-
- private:
-  const ClusterView* view_;
+struct LeadingAttempt {
+  NodeId node;
+  const UpgradeReport& report;
 };
+// The attempt that has come furthest. nullopt: no node makes one.
+std::optional<LeadingAttempt> leading_attempt(const ClusterView& view);
+UpgradeStage leading_stage(const ClusterView& view);
+
+// What an attempt must wait for. Empty: nothing.
+std::string obstacle_to_upgrade(const Now& now, const Observation& observed,
+                                const record::PatroniCluster& cluster, const ClusterView& view);
 
 }  // namespace fluxpg::supervisor

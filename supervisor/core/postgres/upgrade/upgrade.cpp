@@ -21,7 +21,7 @@ void Upgrade::tick(const Now& now, const Observation& observed,
                    const record::PatroniCluster& cluster, Effects& out) {
   if (!observed.config.runs_patroni || !observed.host_known)
     return;
-  const health::Report* own = vitals_->report_of(observed.self());
+  const health::Report* own = view_->report_of(observed.self());
   works_.set(own != nullptr && own->answers && (own->primary || own->streams), now.boot);
   stopped_.set(observed.host.patroni.is_down(), now.boot);
 
@@ -33,14 +33,13 @@ void Upgrade::tick(const Now& now, const Observation& observed,
 }
 
 void Upgrade::forget_cluster() {
-  attempt_ = {state_, *vitals_};
+  attempt_ = {state_, *view_};
   calls_off_ = false;
 }
 
 void Upgrade::follow_database(const Observation& observed, Effects& out) {
-  const UpgradeStage stage = state_.reports.stage();
-  const auto stage_before = std::exchange(heard_stage_, stage);
-  if (stage_before != stage && stage >= UpgradeStage::kOpens)
+  const auto stage_before = std::exchange(heard_stage_, stage());
+  if (stage_before != heard_stage_ && heard_stage_ >= UpgradeStage::kOpens)
     doubts_database_ = true;
   const std::string& database = observed.view.database();
   if (database.empty() || database == state_.attempts.database)
@@ -55,7 +54,8 @@ void Upgrade::follow_database(const Observation& observed, Effects& out) {
 void Upgrade::keep_attempts(const Now& now, const Observation& observed, Effects& out) {
   UpgradeAttempts& attempts = state_.attempts;
   attempts = merged(attempts, state_.disk.attempts);
-  for (const auto& [node, report] : state_.reports.all())
+  const auto reports = view_->parts<UpgradeReport>();
+  for (const auto& [node, report] : reports)
     attempts = merged(attempts, report->attempts);
 
   // A person who has taken POSTGRES_VERSION back, and then raises it, asks for a new attempt.
@@ -63,7 +63,7 @@ void Upgrade::keep_attempts(const Now& now, const Observation& observed, Effects
     return entry.second->wanted_major > state_.disk.major;
   };
   const bool is_unwanted = observed.postgres.role == PostgresRole::kPrimary &&
-                           std::ranges::none_of(state_.reports.all(), wants_upgrade);
+                           std::ranges::none_of(reports, wants_upgrade);
   if (unwanted_.holds_for(is_unwanted, now.boot, kAllHaveReported))
     attempts.excused = std::max(attempts.excused, attempts.begun);
 
@@ -81,7 +81,7 @@ void Upgrade::take(const UpgradeOrdered& order) {
   UpgradeAttempts& attempts = state_.attempts;
   if (order.what == UpgradeOrdered::What::kRetry) {
     // It grows even without an attempt, which makes the primary repeat a failed rehearsal.
-    if (state_.reports.stage() < UpgradeStage::kNotes)
+    if (stage() < UpgradeStage::kNotes)
       attempts.excused = std::max(attempts.begun, attempts.excused + 1);
     return;
   }
@@ -136,15 +136,15 @@ void Upgrade::take(const Now& now, const Observation& observed, const UpgradeSte
 }
 
 bool Upgrade::is_second(const Observation& observed) const {
-  const auto leading = state_.reports.leading();
+  const auto leading = leading_attempt(*view_);
   return leading && leading->report.second == observed.config.name &&
          state_.attempts.failure.empty();
 }
 
 void Upgrade::fetch(const Observation& observed, Effects& out) {
-  if (state_.reports.stage() != UpgradeStage::kCopies || !is_second(observed) || state_.running)
+  if (stage() != UpgradeStage::kCopies || !is_second(observed) || state_.running)
     return;
-  const gossip::NodeInfo* primary = observed.info(state_.reports.leading()->node);
+  const gossip::NodeInfo* primary = observed.info(leading_attempt(*view_)->node);
   if (primary == nullptr || state_.disk.system_id.empty() || fetched_for_ == state_.attempts.begun)
     return;
   fetched_for_ = state_.attempts.begun;
@@ -158,8 +158,7 @@ bool Upgrade::work_is_needed(const Observation& observed) const {
   };
   if (goes_on(attempt_.stage()))
     return true;
-  return goes_on(state_.reports.stage()) && is_second(observed) &&
-         fetched_for_ == state_.attempts.begun;
+  return goes_on(stage()) && is_second(observed) && fetched_for_ == state_.attempts.begun;
 }
 
 // The decision may still be on its way. It compares the revision of `initialize`, so exactly one of
@@ -214,10 +213,9 @@ void Upgrade::retire(const Now& now, const Observation& observed, Effects& out) 
     return;
   if (observed.postgres.timeline == 0 && stopped_.length(now.boot) < kWalEndIsRead)
     return;
-  const gossip::NodeInfo* primary =
-      vitals_->primary() ? observed.info(vitals_->primary()) : nullptr;
+  const gossip::NodeInfo* primary = view_->primary() ? observed.info(view_->primary()) : nullptr;
   const bool can_clone = primary != nullptr && primary->system_id == observed.view.database() &&
-                         vitals_->report_of(primary->id)->answers;
+                         view_->report_of(primary->id)->answers;
   if (!can_clone)
     return;
   out.info("this node sets its data of PostgreSQL " + std::to_string(state_.disk.major) +

@@ -12,8 +12,8 @@ namespace fluxpg::supervisor {
 
 class Upgrade {
  public:
-  // `vitals` must outlive this object.
-  Upgrade(const UpgradeSettings& settings, const ClusterView& vitals) : vitals_(&vitals) {
+  // `view` must outlive this object.
+  Upgrade(const UpgradeSettings& settings, const ClusterView& view) : view_(&view) {
     state_.disk = settings.disk;
   }
   Upgrade(const Upgrade&) = delete;
@@ -33,11 +33,11 @@ class Upgrade {
   void forget_cluster();
 
   std::optional<UpgradeReport> report() const { return report_; }  // as of the last tick
-  UpgradeStage stage() const { return state_.reports.stage(); }    // of any node's attempt
+  UpgradeStage stage() const { return leading_stage(*view_); }     // of any node's attempt
   UpgradeStage own_stage() const { return attempt_.stage(); }
   // True while some primary is down for an upgrade. It is not sick then, and no node needs a
   // repair.
-  bool pauses_cluster() const { return state_.reports.stage() >= UpgradeStage::kStops; }
+  bool pauses_cluster() const { return stage() >= UpgradeStage::kStops; }
   // True if Patroni must not start here.
   bool holds_patroni(const Observation& observed) const;
   // True once, when `initialize` has probably changed.
@@ -59,9 +59,9 @@ class Upgrade {
   void retire(const Now& now, const Observation& observed, Effects& out);
   void make_report(const Now& now, const Observation& observed);
 
-  const ClusterView* vitals_;
-  UpgradeState state_{*vitals_};
-  UpgradeAttempt attempt_{state_, *vitals_};
+  const ClusterView* view_;
+  UpgradeState state_;
+  UpgradeAttempt attempt_{state_, *view_};
   std::optional<UpgradeReport> report_;
   UpgradeStage heard_stage_ = UpgradeStage::kNone;
   bool doubts_database_ = false;

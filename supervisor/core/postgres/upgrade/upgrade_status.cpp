@@ -32,11 +32,12 @@ std::string upgrade_step_of(const std::string& node, const UpgradeReport& report
 }
 
 // The major of the cluster's database. 0: no node has told it.
-std::uint32_t major_of_cluster(const Observation& observed, const UpgradeState& state) {
-  if (state.disk.major != 0 && state.disk.system_id == observed.view.database())
-    return state.disk.major;
+std::uint32_t major_of_cluster(const Observation& observed, const UpgradeDiskSeen& disk,
+                               const ClusterView& view) {
+  if (disk.major != 0 && disk.system_id == observed.view.database())
+    return disk.major;
   std::uint32_t major = 0;
-  for (const auto& [node, report] : state.reports.all()) {
+  for (const auto& [node, report] : view.parts<UpgradeReport>()) {
     const gossip::NodeInfo* info = observed.info(node);
     if (info != nullptr && info->system_id == observed.view.database())
       major = std::max(major, report->major);
@@ -73,7 +74,7 @@ void tell_of_pause(const std::string& wanted, NodeStatus& out) {
 void Upgrade::describe(const Now& now, const Observation& observed,
                        const record::PatroniCluster& cluster, NodeStatus& out) const {
   const UpgradeSettings& settings = observed.config.upgrade;
-  out.postgres_major = major_of_cluster(observed, state_);
+  out.postgres_major = major_of_cluster(observed, state_.disk, *view_);
   tell_of_versions(settings, state_.disk, out);
   if (!trouble_.empty())
     out.add({"upgrade-failed", out.self_name,
@@ -86,14 +87,13 @@ void Upgrade::describe(const Now& now, const Observation& observed,
              out.self_name + " has the data from before the upgrade, and will clone the primary"});
   }
 
-  const auto leading = state_.reports.leading();
+  const auto leading = leading_attempt(*view_);
   if (!leading && (out.postgres_major == 0 || settings.wanted_major <= out.postgres_major))
     return;
-  out.upgrade = {!leading ? settings.wanted_major : leading->report.wanted_major,
-                 state_.reports.stage(), "", ""};
+  out.upgrade = {!leading ? settings.wanted_major : leading->report.wanted_major, stage(), "", ""};
   const std::string wanted = "PostgreSQL " + std::to_string(out.upgrade->to);
   std::string progress, refusal;
-  for (const auto& [node, report] : state_.reports.all()) {
+  for (const auto& [node, report] : view_->parts<UpgradeReport>()) {
     if (!report->progress.empty())
       progress = ": " + report->progress;
     if (!report->refusal.empty())
@@ -116,7 +116,7 @@ void Upgrade::describe(const Now& now, const Observation& observed,
              "the upgrade to " + wanted + " was given up, and the cluster stays on " +
                  std::to_string(out.postgres_major) + ": " + why);
   } else if (refusal.empty()) {
-    const std::string obstacle = state_.reports.obstacle(now, observed, cluster);
+    const std::string obstacle = obstacle_to_upgrade(now, observed, cluster, *view_);
     out.doing.push_back({"upgrading to " + wanted, obstacle.empty() ? "the primary" : obstacle});
   }
 }
