@@ -19,14 +19,14 @@
   test: supervisor_test PlannedWork.WaitsForTheTurn
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: return `has_lock_for(work)` ?
+      text: if (`has_lock_for(work)` ||
       becomes: '!has_lock(phase_) || has_lock_for(work)'
 
 - name: works-on-old-keys
   what: takes a node down although the leader, /sync or a pause has changed since it looked
   test: supervisor_test PlannedWork.NewLeaderStopsTheMove
   changes:
-    - file: supervisor/core/postgres/maintenance/maintenance_lock.cpp
+    - file: supervisor/core/postgres/maintenance/rounds.cpp
       before: >-
         txn.compares.push_back({kUnchanged, record::patroni_prefix(app) + "leader",
         patroni.leader_revision})
@@ -53,7 +53,7 @@
   test: supervisor_test PlannedWork.TurnOutlastsTheDaemon
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: round_.lock.down()
+      text: find_own_lock(phase_, `lock.down`)
       becomes: '""'
 
 - name: works-in-a-pause
@@ -69,7 +69,7 @@
     - file: supervisor/core/postgres/maintenance/rounds.cpp
       text: if (!obstacle && `round_.patroni.paused`)
       becomes: false
-    - file: supervisor/core/postgres/maintenance/maintenance_lock.cpp
+    - file: supervisor/core/postgres/maintenance/rounds.cpp
       text: txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
       becomes: ''
 
@@ -222,7 +222,7 @@
   test: supervisor_test PrimarysPlace.WaitsForEveryNode
   changes:
     - file: supervisor/core/postgres/maintenance/moves.cpp
-      text: if (`flaw`) return *flaw; return hand_over(job, s);
+      text: job.work == Work::kPlacement && !job.begun()
       becomes: false
 
 - name: moves-despite-sessions

@@ -38,10 +38,7 @@ const char* activity_of(Work work) {
 }  // namespace
 
 void Maintenance::take(const Now& now, const WorkOrdered& order) {
-  const auto is_under_way = [](const auto& job) {
-    return job.second.ordered || job.second.begun();
-  };
-  if (std::ranges::any_of(jobs_, is_under_way)) {
+  if (std::ranges::any_of(jobs_ | std::views::values, &Job::is_under_way)) {
     if (!order_ || order_->state != OrderView::State::kUnderWay)
       order_ = {order.work, OrderView::State::kFailed, kOtherWorkRuns};
     return;
@@ -67,7 +64,7 @@ void Maintenance::take(const Now& now, const WorkWanted& request) {
 // Work that has begun goes on, although its cause may seem gone meanwhile.
 void Maintenance::want(const Now& now, Work work, bool wanted) {
   const auto job = jobs_.find(work);
-  if (job != jobs_.end() && !wanted && !job->second.ordered && !job->second.begun())
+  if (job != jobs_.end() && !wanted && !job->second.is_under_way())
     jobs_.erase(job);
   // Patroni does not notice a change that comes during PostgreSQL's start, so a second attempt
   // restarts every node.
@@ -86,7 +83,7 @@ void Maintenance::want_restart(const Now& now, const health::Report* own) {
        for_module ||
            (requests_.contains(Work::kRestart) && now.boot < requests_.at(Work::kRestart).until));
   const auto job = jobs_.find(Work::kRestart);
-  if (job != jobs_.end() && !job->second.ordered && !job->second.begun())
+  if (job != jobs_.end() && !job->second.is_under_way())
     job->second.only_here = for_module;
 }
 

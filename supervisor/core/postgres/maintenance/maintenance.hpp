@@ -10,7 +10,6 @@
 #include <optional>
 
 #include "supervisor/core/postgres/health/judge.hpp"
-#include "supervisor/core/postgres/maintenance/maintenance_lock.hpp"
 #include "supervisor/core/postgres/maintenance/moves.hpp"
 #include "supervisor/core/postgres/maintenance/phase.hpp"
 #include "supervisor/core/postgres/maintenance/placement.hpp"
@@ -76,11 +75,20 @@ class Maintenance {
     Work work = Work::kRepair;
     Move move = {};
   };
+  // The key in etcd that lets one node at a time do planned work. Its value is "NODE_ID WORK NAME
+  // DOWN": the holder, what it does, its name, and the node that it last took down, if any.
+  struct Lock {
+    std::string holder, work, name, down;
+    std::int64_t revision = 0;  // 0: there is no key
+    etcd::LeaseId lease;
+
+    bool is_for(Work wanted) const { return work == to_text(wanted); }
+  };
   // What the present round, or the last one, has read and chosen.
   struct Round {
     bool is_under_way = false;
     TimePoint began{};
-    MaintenanceLock lock;
+    Lock lock;
     record::PatroniCluster patroni;
     PostgresReplied primary;
     Choice choice;
@@ -110,6 +118,8 @@ class Maintenance {
   Obstacle obstacle_to_repair(const Observation& observed) const;
   Obstacle obstacle_to_move(Work work) const;
   void decide(const Now& now, const Observation& observed, Effects& out);
+  etcd::Txn lock_txn(const Observation& observed, etcd::LeaseId lease,
+                     const std::string& down) const;
   void write_move(const Observation& observed, Effects& out);
   void make_move(const Now& now, const Observation& observed, Effects& out);
   void switch_over(const Move& move, Job& job, Effects& out);

@@ -184,18 +184,7 @@ NextStep change_secret(const Job& job, const Situation& s) {
   return next.empty() ? Move{MoveKind::kRestartPrograms, self} : hand_over(job, s);
 }
 
-// Nothing forces this move, so it takes the primary down only in a whole cluster.
-NextStep move_to_better_place(const Job& job, const Situation& s) {
-  const Obstacle flaw = flaw_of_cluster(s);
-  if (flaw)
-    return *flaw;
-  return hand_over(job, s);
-}
-
 NextStep stop_for_upgrade(const Situation& s) {
-  const Obstacle flaw = flaw_of_cluster(s);
-  if (flaw)
-    return *flaw;
   std::string second = successor(s, "", Work::kUpgrade);
   const bool is_single = s.observed.instances == 1 && s.patroni.members.size() == 1;
   if (second.empty() && !is_single)
@@ -321,12 +310,15 @@ NextStep next_step(Job& job, const Situation& s) {
   if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
     return WorkWait{s.patroni.primary.empty() ? Awaited::kPrimary : Awaited::kRunAsPrimary,
                     s.patroni.primary};
+  // Nothing forces these two, so they take the primary down only in a whole cluster.
+  const bool is_unforced =
+      job.work == Work::kUpgrade || (job.work == Work::kPlacement && !job.begun());
+  if (const Obstacle flaw = is_unforced ? flaw_of_cluster(s) : std::nullopt)
+    return *flaw;
   if (job.work == Work::kUpgrade)
     return stop_for_upgrade(s);
   if (job.work == Work::kRestart)
     return restart_next(job, s);
-  if (job.work == Work::kPlacement && !job.begun())
-    return move_to_better_place(job, s);
   return job.work == Work::kSecret && !job.begun() ? change_secret(job, s) : hand_over(job, s);
 }
 

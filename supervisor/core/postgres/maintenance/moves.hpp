@@ -69,6 +69,7 @@ struct Job {
   bool only_here = false;  // a restart of this node alone
 
   bool begun() const { return !first_primary.empty(); }
+  bool is_under_way() const { return ordered || begun(); }
 };
 
 // It takes `node` down.

@@ -164,24 +164,17 @@ bool Placement::is_fit(const Observation& observed, const record::PatroniCluster
          !is_late(view_->vitals_of(node.id).value_or(Vitals{}));
 }
 
-bool Placement::is_better(const std::string& name) const {
-  if (!nodes_.contains(primary_) || !preferences_.contains(name))
+// True if a primary on `present` should move to `name`.
+bool Placement::is_better(const std::string& name, const std::string& present) const {
+  if (!nodes_.contains(present) || !preferences_.contains(name))
     return false;
   if (by_name_)
-    return preference_of(preferences_, name) < preference_of(preferences_, primary_);
-  return is_worth_a_move(costs_.at(primary_), costs_.at(name));
-}
-
-// True if the primary, once it is on this node, would soon want to move on.
-bool Placement::is_outdone(const std::string& name) const {
-  return std::ranges::any_of(better_since_, [&](const auto& other) {
-    return by_name_ ? preferences_.at(other.first) < preferences_.at(name)
-                    : is_worth_a_move(costs_.at(name), costs_.at(other.first));
-  });
+    return preference_of(preferences_, name) < preference_of(preferences_, present);
+  return is_worth_a_move(costs_.at(present), costs_.at(name));
 }
 
 // Each node has its own time, so two that are about equally good do not keep each other from
-// lasting. A second choice needs twice as long.
+// lasting. A second choice, from which the primary would soon move on, needs twice as long.
 void Placement::choose(const Now& now, const Observation& observed,
                        const record::PatroniCluster& patroni) {
   const auto order = [this](const std::string& name) {
@@ -189,13 +182,15 @@ void Placement::choose(const Now& now, const Observation& observed,
   };
   std::map<std::string, ConditionTimer> since;
   for (const std::string& name : nodes_) {
-    if (is_better(name) && is_fit(observed, patroni, name))
+    if (is_better(name, primary_) && is_fit(observed, patroni, name))
       since[name] = better_since_[name];
   }
   better_since_ = std::move(since);
   better_.clear();
   for (auto& [name, timer] : better_since_) {
-    const Duration needed = observed.config.placement.move_after * (is_outdone(name) ? 2 : 1);
+    const bool is_outdone = std::ranges::any_of(
+        better_since_, [&](const auto& other) { return is_better(other.first, name); });
+    const Duration needed = observed.config.placement.move_after * (is_outdone ? 2 : 1);
     const bool lasts = timer.holds_for(true, now.boot, needed);
     if (lasts && (better_.empty() || order(name) < order(better_)))
       better_ = name;

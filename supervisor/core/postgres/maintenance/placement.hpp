@@ -14,8 +14,8 @@ namespace fluxpg::supervisor {
 
 class Placement {
  public:
-  // `vitals` must outlive this object.
-  explicit Placement(const ClusterView& vitals) : view_(&vitals) {}
+  // `view` must outlive this object.
+  explicit Placement(const ClusterView& view) : view_(&view) {}
 
   void take(MoveObstacleSeen seen);
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
@@ -39,8 +39,7 @@ class Placement {
   void rank(const Observation& observed);
   bool is_fit(const Observation& observed, const record::PatroniCluster& patroni,
               const std::string& name) const;
-  bool is_better(const std::string& name) const;
-  bool is_outdone(const std::string& name) const;
+  bool is_better(const std::string& name, const std::string& present) const;
   void choose(const Now& now, const Observation& observed, const record::PatroniCluster& patroni);
   std::string saving() const;
   void suggest(NodeStatus& out) const;

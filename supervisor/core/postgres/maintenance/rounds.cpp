@@ -1,4 +1,5 @@
 // One round of Maintenance: read, decide, write the maintenance lock, move.
+#include <sstream>
 #include <utility>
 
 #include "supervisor/core/observation/patroni_keys.hpp"
@@ -46,8 +47,7 @@ void Maintenance::take(LockStep step, const EtcdReply& reply, Effects& out) {
   if (step == LockStep::kReadPatroni && range != nullptr)
     took_patroni(reply, *range, out);
   if (step == LockStep::kGrant && lease != nullptr)
-    ask(observed, LockStep::kWrite,
-        round_.lock.write(observed, round_.patroni, lease->id, round_.choice.work, ""), out);
+    ask(observed, LockStep::kWrite, lock_txn(observed, lease->id, ""), out);
   if (step == LockStep::kWrite && txn != nullptr && txn->succeeded)
     took_write(reply, txn->header.revision, out);
 }
@@ -64,17 +64,24 @@ void Maintenance::took_write(const EtcdReply& reply, std::int64_t revision, Effe
 
 void Maintenance::took_lock(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
   const Observation& observed = reply.observed;
-  round_.lock.take(range);
-  if (!round_.lock.is_own(observed)) {
+  Lock& lock = round_.lock;
+  lock = {};
+  if (!range.kvs.empty()) {
+    const etcd::KeyValue& key = range.kvs.front();
+    std::istringstream(key.value) >> lock.holder >> lock.work >> lock.name >> lock.down;
+    lock.revision = key.mod_revision;
+    lock.lease = key.lease;
+  }
+  if (lock.holder != to_text(observed.self())) {
     phase_ = miss_own_lock(phase_);
     return read_patroni(observed, out);
   }
   if (!has_lock(phase_)) {
-    phase_ = find_own_lock(phase_, round_.lock.down());
+    phase_ = find_own_lock(phase_, lock.down);
     moves_from_ = absent_node(phase_) ? reply.now.boot + kGoesDownWithin : round_.began;
     gives_up_at_ = reply.now.boot + kReturnsWithin;
   }
-  ask(observed, LockStep::kKeepAlive, etcd::KeepAlive{round_.lock.lease()}, out);
+  ask(observed, LockStep::kKeepAlive, etcd::KeepAlive{lock.lease}, out);
 }
 
 void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& range,
@@ -138,7 +145,9 @@ Obstacle Maintenance::obstacle_to_move(Work work) const {
     return WorkWait{Awaited::kPatronisAnswer};
   if (const auto node = absent_node(phase_))
     return WorkWait{Awaited::kReturn, *node};
-  return has_lock_for(work) ? std::nullopt : round_.lock.obstacle();
+  if (has_lock_for(work) || round_.lock.revision == 0)
+    return std::nullopt;
+  return WorkWait{Awaited::kLockOfOther, round_.lock.name, round_.lock.work};
 }
 
 // With all that can hold a move up.
@@ -195,14 +204,32 @@ void Maintenance::decide(const Now& now, const Observation& observed, Effects& o
     write_move(observed, out);
   } else if (!chosen && !keeps_lock) {
     phase_ = give_lock_back(phase_);
-    ask(observed, LockStep::kRevoke, etcd::RevokeLease{round_.lock.lease()}, out);
+    ask(observed, LockStep::kRevoke, etcd::RevokeLease{round_.lock.lease}, out);
   }
+}
+
+// Takes or continues the maintenance lock for the chosen work, unless it, the primary, its standbys
+// or a pause has changed since they were read.
+etcd::Txn Maintenance::lock_txn(const Observation& observed, etcd::LeaseId lease,
+                                const std::string& down) const {
+  constexpr auto kUnchanged = etcd::Compare::What::kModRevision;
+  const std::string& app = observed.config.app;
+  const record::PatroniCluster& patroni = round_.patroni;
+  const std::string value = to_text(observed.self()) + " " + to_text(round_.choice.work) + " " +
+                            observed.config.name + " " + down;
+  etcd::Txn txn{{{kUnchanged, record::maintenance_lock_key(app), round_.lock.revision}},
+                {etcd::Put{record::maintenance_lock_key(app), value, lease}}};
+  txn.compares.push_back(
+      {kUnchanged, record::patroni_prefix(app) + "leader", patroni.leader_revision});
+  txn.compares.push_back({kUnchanged, record::patroni_sync_key(app), patroni.sync_revision});
+  txn.compares.push_back({kUnchanged, record::patroni_config_key(app), patroni.config_revision});
+  txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
+  return txn;
 }
 
 void Maintenance::write_move(const Observation& observed, Effects& out) {
   const Choice& choice = round_.choice;
-  etcd::Txn txn = round_.lock.write(observed, round_.patroni, round_.lock.lease(), choice.work,
-                                    choice.move.node);
+  etcd::Txn txn = lock_txn(observed, round_.lock.lease, choice.move.node);
   if (choice.move.kind == Move::Kind::kSwitchOver)
     MoveCooldown::add_to(txn, observed, choice.work);
   ask(observed, LockStep::kWrite, std::move(txn), out);
@@ -271,7 +298,7 @@ void Maintenance::go_down(const Now& now, const Observation& observed, Effects& 
   if (move.kind == Move::Kind::kRestartPrograms)
     out.push(RestartPrograms{});
   if (move.kind == Move::Kind::kUpgrade)
-    upgrade_lock_ = {round_.lock.lease(), round_.patroni, move.standby};
+    upgrade_lock_ = {round_.lock.lease, round_.patroni, move.standby};
   requests_.erase(work);
   jobs_.erase(work);
 }
