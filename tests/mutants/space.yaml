@@ -254,7 +254,7 @@
   test: supervisor_test NightlyDumps.DamagedCopyIsFoundAndReplaced
   changes:
     - file: supervisor/core/postgres/disk/dump_keeper.cpp
-      text: if (is_due && `!rests(now, {time, Work::kReading})`)
+      text: if (is_due && `!rests(now, {TaskKind::kVerify, time})`)
       becomes: false
 
 - name: rereads-instead-of-copying
@@ -262,8 +262,8 @@
   test: supervisor_test NightlyDumps.DamagedCopyIsReplacedAfterDaysOfFailedCopies
   changes:
     - file: supervisor/core/postgres/disk/dump_keeper.cpp
-      text: "*plan.task, `plan.verifies` ? Work::kReading"
-      becomes: false
+      text: setbacks_[{`running_->kind`,
+      becomes: 'running_->kind == TaskKind::kVerify ? TaskKind::kCopy : running_->kind'
 
 - name: gives-up-way-back-in-vain
   what: deletes the last way back although that keeps no write going

@@ -218,8 +218,8 @@ class DumpsRun {
     remove(node, node.plan.expired);
     if (!node.plan.task) return;
     EXPECT_FALSE(node.task) << "a node begins a task while its last one still runs";
-    node.task = node.plan.task;
-    node.verifies = node.plan.verifies;
+    node.task = node.plan.task->dump;
+    node.verifies = node.plan.task->kind == RunDumpTask::Kind::kVerify;
     node.task_ends = now_ + random_.below(3 * kStep);
   }
 

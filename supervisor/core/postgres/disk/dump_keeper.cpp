@@ -7,6 +7,7 @@ namespace fluxpg::supervisor::health {
 namespace {
 
 using DumpServer = DumpFacts::Server;
+using TaskKind = RunDumpTask::Kind;
 
 // After a start, the node has more urgent work, and a new database is still empty. A repository
 // gets the same time for its first backup, or to answer again.
@@ -156,7 +157,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
                       dump_period(plan.newest, every_) < dump_period(time, every_);
   due_.set(plan.is_on && is_due, now.boot);
   std::erase_if(setbacks_, [&](const auto& entry) {
-    const DumpTime task = entry.first.dump;
+    const DumpTime task = entry.first.second;
     if (task == kUnfinishedDump)
       return !due_.holds();
     const bool has_succeeded =
@@ -167,16 +168,14 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
                                         std::min(every_, kCalmBeforeDump));
   const bool is_able =
       plan.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
-  plan.report.is_ready = is_able && is_calm && !rests(now, {kUnfinishedDump, Work::kWriting});
+  plan.report.is_ready = is_able && is_calm && !rests(now, {TaskKind::kMake, kUnfinishedDump});
   if (is_able) {
     plan.task = to_verify(now, facts.files);
-    plan.verifies = plan.task.has_value();
     if (!plan.task)
       plan.task = is_due && plan.report.is_ready && has_turn(facts)
-                      ? kUnfinishedDump
+                      ? RunDumpTask{TaskKind::kMake}
                       : to_copy(now, facts, all, plan);
-    if (plan.task)
-      running_ = Task{*plan.task, plan.verifies ? Work::kReading : Work::kWriting};
+    running_ = plan.task;
   }
 
   if (plan.is_on && facts.server != DumpServer::kDown)
@@ -184,7 +183,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   for (const auto& dump : facts.files.of_grade(DumpGrade::kFlawed))
     plan.report.flawed.insert(dump.first);
   plan.report.is_standby = plan.is_on && facts.server == DumpServer::kStandby;
-  plan.report.makes = running_ && running_->dump == kUnfinishedDump;
+  plan.report.makes = running_ && running_->kind == TaskKind::kMake;
   if (plan.is_on)
     plan.report.trouble = trouble(now, facts, all, plan);
   return plan;
@@ -194,8 +193,8 @@ void DumpKeeper::ended(const Now& now, const std::string& error) {
   if (!running_)
     return;
   // A success rests, too, in case it has left no dump.
-  Setback& setback = setbacks_[*running_];
-  const Duration shortest = running_->dump == kUnfinishedDump ? kFailedDumpRests : kFailedCopyRests;
+  Setback& setback = setbacks_[{running_->kind, running_->dump}];
+  const Duration shortest = running_->kind == TaskKind::kMake ? kFailedDumpRests : kFailedCopyRests;
   setback.error = error;
   setback.rest = std::min(every_, std::max(shortest, kDumpRestGrowsBy * setback.rest));
   setback.until = now.boot + setback.rest;
@@ -235,39 +234,39 @@ bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
 
 // The newest one that is due. A damaged file is read again, too, because the fault may have been
 // the reader's.
-std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpFiles& files) const {
-  std::optional<DumpTime> found;
+std::optional<RunDumpTask> DumpKeeper::to_verify(const Now& now, const DumpFiles& files) const {
+  std::optional<RunDumpTask> found;
   for (const auto& [time, size] : files.whole) {
     const DumpTime age =
         dump_time(now.wall) - (files.notes.contains(time) ? files.notes.at(time).verified_at : 0);
     const bool is_due = age < 0 || age >= kDumpsAreVerifiedEvery / seconds(1);
-    if (is_due && !rests(now, {time, Work::kReading}))
-      found = time;
+    if (is_due && !rests(now, {TaskKind::kVerify, time}))
+      found = RunDumpTask{TaskKind::kVerify, time};
   }
   return found;
 }
 
 // The newest one that this node lacks.
-std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts,
-                                            const Dumps& all, const DumpPlan& plan) const {
-  std::optional<DumpTime> found;
+std::optional<RunDumpTask> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts,
+                                               const Dumps& all, const DumpPlan& plan) const {
+  std::optional<RunDumpTask> found;
   const DumpTime present = dump_time(now.wall);
   for (const auto& [time, size] : dumps_to_keep(facts, all, present)) {
     const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, present);
-    if (is_wanted && !rests(now, {time, Work::kWriting}) &&
+    if (is_wanted && !rests(now, {TaskKind::kCopy, time}) &&
         copy_fits(time, all, facts, plan, present))
-      found = time;
+      found = RunDumpTask{TaskKind::kCopy, time};
   }
   return found;
 }
 
 std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Dumps& all,
                                 const DumpPlan& plan) const {
-  const auto error_of = [this](DumpTime dump, Work work = Work::kWriting) {
-    return setbacks_.contains({dump, work}) ? setbacks_.at({dump, work}).error : "";
+  const auto error_of = [this](TaskKind kind, DumpTime dump) {
+    return setbacks_.contains({kind, dump}) ? setbacks_.at({kind, dump}).error : "";
   };
-  if (!error_of(kUnfinishedDump).empty())
-    return "could not make the nightly dump: " + error_of(kUnfinishedDump);
+  if (const std::string error = error_of(TaskKind::kMake, kUnfinishedDump); !error.empty())
+    return "could not make the nightly dump: " + error;
   if (due_.length(now.boot) >= kDumpIsLateAfter && facts.server == DumpServer::kPrimary)
     return "has waited " + std::to_string(kDumpIsLateAfter.count()) +
            " hours or more for the nightly dump";
@@ -277,15 +276,15 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
     const DumpGrade grade = facts.files.grade(time);
     if (grade == DumpGrade::kDamaged)
       return "has a damaged dump: see `fluxpgctl backup list --dumps`";
-    if (grade == DumpGrade::kUnverified && !error_of(time, Work::kReading).empty())
-      return "could not verify a dump: " + error_of(time, Work::kReading);
+    if (grade == DumpGrade::kUnverified && !error_of(TaskKind::kVerify, time).empty())
+      return "could not verify a dump: " + error_of(TaskKind::kVerify, time);
   }
   if (all.empty() || !needs_copy(facts, plan.newest))
     return "";
   if (!copy_fits(plan.newest, all, facts, plan, dump_time(now.wall)))
     return "has no room for a copy of the newest dump";
-  return error_of(plan.newest).empty() ? ""
-                                       : "could not copy the newest dump: " + error_of(plan.newest);
+  const std::string error = error_of(TaskKind::kCopy, plan.newest);
+  return error.empty() ? "" : "could not copy the newest dump: " + error;
 }
 
 }  // namespace fluxpg::supervisor::health

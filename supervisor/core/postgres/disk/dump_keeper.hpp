@@ -42,18 +42,10 @@ struct DumpFacts {
   std::map<NodeId, DumpReport> others;
 };
 
-struct DumpPlan {
-  bool is_on = false;
-  // The dump to copy; kUnfinishedDump: make one. The answer is DumpKeeper::ended().
-  std::optional<DumpTime> task;
-  bool verifies = false;  // the task is to read the checksums of this node's file instead
+struct DumpPlan : LimitDumps {
+  std::optional<RunDumpTask> task;  // the answer is DumpKeeper::ended()
   std::vector<DumpTime> expired;
-  // For any dump that is written, also at an operator's command.
-  std::uint64_t spare = 0;  // for all dumps together
-  std::uint64_t room = 0;   // beyond this, the expendable ones make way for the new one
-  std::vector<DumpTime> expendable;
-  std::vector<DumpTime> replaceable;  // these make way, too, but only beyond `spare`
-  DumpTime newest = 0;                // of all nodes, and verified; 0: there is none
+  DumpTime newest = 0;  // of all nodes, and verified; 0: there is none
   DumpReport report;
 };
 
@@ -65,15 +57,7 @@ class DumpKeeper {
 
  private:
   // Each has its own rest. Otherwise one could put the other off for ever.
-  enum class Work : std::uint8_t {
-    kWriting,
-    kReading
-  };
-  struct Task {
-    DumpTime dump;
-    Work work;
-    auto operator<=>(const Task&) const = default;
-  };
+  using Task = std::pair<RunDumpTask::Kind, DumpTime>;
   struct Setback {
     std::string error;
     Duration rest{};
@@ -82,16 +66,16 @@ class DumpKeeper {
   bool rests(const Now& now, Task task) const;
   bool needs_copy(const DumpFacts& facts, DumpTime time) const;
   bool has_turn(const DumpFacts& facts) const;
-  std::optional<DumpTime> to_verify(const Now& now, const DumpFiles& files) const;
-  std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all,
-                                  const DumpPlan& plan) const;
+  std::optional<RunDumpTask> to_verify(const Now& now, const DumpFiles& files) const;
+  std::optional<RunDumpTask> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all,
+                                     const DumpPlan& plan) const;
   std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all,
                       const DumpPlan& plan) const;
 
   NodeId self_;
   Duration every_;
   ConditionTimer works_, due_;
-  std::optional<Task> running_;
+  std::optional<RunDumpTask> running_;
   std::map<Task, Setback> setbacks_;
 };
 

@@ -15,12 +15,6 @@ health::BackupsSeen backups_in(Figures figures) {
           seconds(static_cast<std::int64_t>(figures["interval"])), are_sound};
 }
 
-RunDumpTask task_of(const health::DumpPlan& plan) {
-  if (*plan.task == health::kUnfinishedDump)
-    return {RunDumpTask::Kind::kMake};
-  return {plan.verifies ? RunDumpTask::Kind::kVerify : RunDumpTask::Kind::kCopy, *plan.task};
-}
-
 }  // namespace
 
 void NightlyDumps::take(const Now& now, const DiskSeen& seen, const Situation& situation,
@@ -43,7 +37,7 @@ void NightlyDumps::take(const Now& now, const DiskSeen& seen, const Situation& s
   out.push(LimitDumps{plan_.is_on, plan_.is_on ? plan_.spare : 0, plan_.room, plan_.expendable,
                       plan_.replaceable});
   if (plan_.task)
-    out.push(task_of(plan_));
+    out.push(*plan_.task);
 }
 
 void NightlyDumps::gather(const DiskSeen& seen, const Situation& situation) {

@@ -38,7 +38,7 @@ class NightlyDumps : public ::testing::Test {
   // As database/tools/fluxpg/backup/dumps/files.py does.
   std::string write(Host& host, DumpTime task) {
     DumpFiles& files = host.facts.files;
-    if (host.plan.verifies) {
+    if (host.plan.task->kind == RunDumpTask::Kind::kVerify) {
       files.notes[task] = {dump_time(now.wall), task == host.rotten, flaws[task]};
       return "";
     }
@@ -65,7 +65,7 @@ class NightlyDumps : public ::testing::Test {
   void run(Duration time) {
     for (const TimePoint end = now.boot + time; now.boot < end; now.boot += minutes(1), now.wall += minutes(1)) {
       for (Host& host : hosts) {
-        if (host.plan.task) host.keeper.ended(now, write(host, *host.plan.task));
+        if (host.plan.task) host.keeper.ended(now, write(host, host.plan.task->dump));
         for (const DumpTime gone : dumps_in_the_way(host.facts.files, space_of(host), dump_time(now.wall)))
           host.facts.files.whole.erase(gone);
         host.facts.space = space_of(host);
