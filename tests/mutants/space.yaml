@@ -12,7 +12,7 @@
   what: discards WAL although no write needs the room, and no other copy is sound
   changes:
     - file: supervisor/core/postgres/disk/room_keeper.cpp
-      text: '!sound_->is_beside(self)'
+      text: '!sound_->is_elsewhere()'
       becomes: false
 
 - name: discards-for-a-query
@@ -286,7 +286,7 @@
   test: supervisor_test WaysBack.GoAtAnotherMarkOnEachNode
   changes:
     - file: supervisor/core/postgres/disk/way_back.cpp
-      text: view_->primary() == self
+      text: view_->primary() == view_->self()
       becomes: true
 
 - name: way-back-goes-at-once

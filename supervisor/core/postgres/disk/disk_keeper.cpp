@@ -75,7 +75,7 @@ void DiskKeeper::delete_dumps_in_the_way(const Now& now, Effects& out) {
 }
 
 void DiskKeeper::give_up_ways_back(const Now& now, const WayBackFacts& facts, Effects& out) {
-  for (const WayBack way : ways_back_.take(now.boot, view_->self(), facts)) {
+  for (const WayBack way : ways_back_.take(now.boot, facts)) {
     if (way == WayBack::kDump)
       out.push(
           DeleteDumps{DeleteDumps::Why::kLastWayBack, health::oldest_first(seen_.dumps.whole, 0)});
@@ -86,7 +86,7 @@ void DiskKeeper::give_up_ways_back(const Now& now, const WayBackFacts& facts, Ef
 void DiskKeeper::free_room(const Now& now, RoomFacts facts, Effects& out) {
   if (facts.wal <= facts.wal_budget) {
     users_slot_ = {};
-    room_.take(now, view_->self(), facts, out);
+    room_.take(now, facts, out);
   } else if (!awaits_holders_) {
     awaits_holders_ = std::move(facts);
     out.push(MeasureWalHolders{});
@@ -116,7 +116,7 @@ void DiskKeeper::take(const Now& now, const WalHoldersSeen& seen,
     if (is_users && holder.held > users_slot_.held)
       users_slot_ = holder;
   }
-  room_.take(now, view_->self(), facts, out);
+  room_.take(now, facts, out);
 }
 
 void DiskKeeper::limit_writes(const Now& now, Effects& out) {

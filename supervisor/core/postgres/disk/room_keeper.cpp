@@ -73,15 +73,15 @@ Holdings sort_holders(const RoomFacts& seen, bool is_standby, bool last_resort) 
 
 }  // namespace
 
-void RoomKeeper::take(const Now& now, const NodeId& self, const RoomFacts& seen, Effects& out) {
+void RoomKeeper::take(const Now& now, const RoomFacts& seen, Effects& out) {
   const std::uint64_t of_queries = end_queries(now, seen, out) + deleted_lately(now, seen);
   if (seen.began < measured_from_)
     return;
   const bool is_short = seen.shortfall > of_queries;
   // A query may delete its files in the middle of one measurement.
   const bool last_resort = std::exchange(was_short_, is_short) && is_short;
-  std::optional<FreeWal> step = discard(self, seen, last_resort, out);
-  if (!step && (checkpoint_frees_wal(now, seen) || grants_checkpoint(now, self, seen)))
+  std::optional<FreeWal> step = discard(seen, last_resort, out);
+  if (!step && (checkpoint_frees_wal(now, seen) || grants_checkpoint(now, seen)))
     step = FreeWal{};
   if (!step)
     return;
@@ -126,10 +126,9 @@ std::uint64_t RoomKeeper::end_queries(const Now& now, const RoomFacts& seen, Eff
   return to_be_freed;
 }
 
-std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const RoomFacts& seen,
-                                           bool last_resort, Effects& out) {
+std::optional<FreeWal> RoomKeeper::discard(const RoomFacts& seen, bool last_resort, Effects& out) {
   needs_sound_copy_ = false;
-  const health::Report* own = view_->report_of(self);
+  const health::Report* own = view_->report_of(view_->self());
   const bool is_standby = own != nullptr && own->streams;
   const Holdings holdings = sort_holders(seen, is_standby, last_resort);
   if (!is_over_budget(seen) || holdings.could_go.empty())
@@ -144,7 +143,7 @@ std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const RoomFacts& 
   if (holder.kind == WalHolder::Kind::kArchive && !keeps_writes_going)
     return std::nullopt;
   needs_sound_copy_ = !last_resort;
-  if (!last_resort && !sound_->is_beside(self))
+  if (!last_resort && !sound_->is_elsewhere())
     return std::nullopt;
   const std::string why = last_resort
                               ? "writes would otherwise be refused."
@@ -182,8 +181,8 @@ bool RoomKeeper::checkpoint_frees_wal(const Now& now, const RoomFacts& seen) {
 
 // A standby deletes WAL only at a checkpoint of the primary. It gets as many as it asks for only if
 // commits depend on it.
-bool RoomKeeper::grants_checkpoint(const Now& now, const NodeId& self, const RoomFacts& seen) {
-  const health::Report* own = view_->report_of(self);
+bool RoomKeeper::grants_checkpoint(const Now& now, const RoomFacts& seen) {
+  const health::Report* own = view_->report_of(view_->self());
   const std::uint64_t wanted = view_->wanted_checkpoint();
   if (own == nullptr || !own->primary || wanted <= granted_up_to_ || wanted > own->received)
     return false;

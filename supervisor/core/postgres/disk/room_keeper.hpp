@@ -32,7 +32,7 @@ class RoomKeeper {
   // Both must outlive this object.
   RoomKeeper(const ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
 
-  void take(const Now& now, const NodeId& self, const RoomFacts& seen, Effects& out);
+  void take(const Now& now, const RoomFacts& seen, Effects& out);
   void take(const Now& now, const WalFreed&) { measured_from_ = now.boot; }
   bool needs_sound_copy() const { return needs_sound_copy_; }
 
@@ -48,10 +48,9 @@ class RoomKeeper {
   std::uint64_t deleted_lately(const Now& now, const RoomFacts& seen);
   // Returns the bytes that queries are about to free.
   std::uint64_t end_queries(const Now& now, const RoomFacts& seen, Effects& out);
-  std::optional<FreeWal> discard(const NodeId& self, const RoomFacts& seen, bool last_resort,
-                                 Effects& out);
+  std::optional<FreeWal> discard(const RoomFacts& seen, bool last_resort, Effects& out);
   bool checkpoint_frees_wal(const Now& now, const RoomFacts& seen);
-  bool grants_checkpoint(const Now& now, const NodeId& self, const RoomFacts& seen);
+  bool grants_checkpoint(const Now& now, const RoomFacts& seen);
 
   const ClusterView* view_;
   const SoundCopy* sound_;

@@ -35,18 +35,17 @@ std::vector<WayBack> fewest_that_help(const WayBackFacts& seen) {
 
 }  // namespace
 
-std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self,
-                                         const WayBackFacts& seen) {
+std::vector<WayBack> WayBackKeeper::take(TimePoint now, const WayBackFacts& seen) {
   WayBackFacts offered = seen;
   offered.yields = expected_yields(now, seen);
-  const bool is_short_now = offered.unused + offered.yields < mark_of(self, seen.size);
+  const bool is_short_now = offered.unused + offered.yields < mark_of(seen.size);
   const bool was_short = std::exchange(was_short_, is_short_now);
   if (!is_short_now || !was_short || now < rests_until_)
     return {};
 
   // Until the new version works here, the old one is this node's only copy. Repair decides about
   // such a copy.
-  const health::Report* own = view_->report_of(self);
+  const health::Report* own = view_->report_of(view_->self());
   const bool works = own != nullptr && (own->primary || own->streams);
   if (!works)
     offered.ways.erase(WayBack::kOldVersion);
@@ -60,18 +59,18 @@ std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self,
 // The primary's mark lies just before it refuses writes. Standbys stop writes only when they lose
 // their margin, so theirs are spread down to there. A standby that hears of no other takes the
 // lowest.
-std::uint64_t WayBackKeeper::mark_of(const NodeId& self, std::uint64_t size) const {
+std::uint64_t WayBackKeeper::mark_of(std::uint64_t size) const {
   const std::uint64_t spread = health::full_mark(size);
   const std::uint64_t lowest = health::whole_reserve(size) + spread / 2;
-  if (view_->primary() == self)
+  if (view_->primary() == view_->self())
     return lowest + spread;
   std::uint64_t standbys = 1;
   std::uint64_t later = 0;
   for (const auto& [node, report] : view_->reports()) {
-    if (node == self || report->primary)
+    if (node == view_->self() || report->primary)
       continue;
     ++standbys;
-    if (self < node)
+    if (view_->self() < node)
       ++later;
   }
   return lowest + spread * later / standbys;

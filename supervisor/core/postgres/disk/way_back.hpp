@@ -25,10 +25,10 @@ class WayBackKeeper {
   explicit WayBackKeeper(const ClusterView& view) : view_(&view) {}
 
   // Returns those that must go now.
-  std::vector<WayBack> take(TimePoint now, const NodeId& self, const WayBackFacts& seen);
+  std::vector<WayBack> take(TimePoint now, const WayBackFacts& seen);
 
  private:
-  std::uint64_t mark_of(const NodeId& self, std::uint64_t size) const;
+  std::uint64_t mark_of(std::uint64_t size) const;
   std::uint64_t expected_yields(TimePoint now, const WayBackFacts& seen);
 
   const ClusterView* view_;

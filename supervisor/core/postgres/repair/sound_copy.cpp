@@ -28,9 +28,10 @@ bool SoundCopy::is_on(const NodeId& node) const {
   return contains(report->verified_for, id_);
 }
 
-bool SoundCopy::is_beside(const NodeId& self) const {
-  return std::ranges::any_of(
-      view_->reports(), [&](const auto& each) { return each.first != self && is_on(each.first); });
+bool SoundCopy::is_elsewhere() const {
+  return std::ranges::any_of(view_->reports(), [&](const auto& each) {
+    return each.first != view_->self() && is_on(each.first);
+  });
 }
 
 }  // namespace fluxpg::supervisor

@@ -21,7 +21,7 @@ class SoundCopy {
   std::uint64_t request() const { return id_; }
   // True if this node has the cluster's present data, and all its pages are sound.
   bool is_on(const NodeId& node) const;
-  bool is_beside(const NodeId& self) const;
+  bool is_elsewhere() const;
 
  private:
   const ClusterView* view_;

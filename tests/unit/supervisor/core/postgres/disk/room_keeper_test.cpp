@@ -24,7 +24,7 @@ class RoomKeeperTest : public ::testing::Test {
       for (std::uint8_t node = 0; node < 3; ++node)
         view.take(core.now.boot, {test::node_id(static_cast<std::uint8_t>(node + 1)), std::optional(reports[node])});
       seen.began = core.now.boot;
-      keeper.take(core.now, test::node_id(1), seen, core.out);
+      keeper.take(core.now, seen, core.out);
       sound.tick(core.now, keeper.needs_sound_copy(), core.out);
       asked = sound.request();
       for (const EndQuery& end : core.done<EndQuery>()) all += "query " + std::to_string(end.process) + " ";

@@ -26,7 +26,7 @@ class WaysBack : public ::testing::Test {
         view.take(now, {testing::node_id(n), std::optional(report)});
       }
       view.advance(now);
-      Ways going = keeper.take(now, testing::node_id(self), {ways, size, unused_mb * kMb, yields});
+      Ways going = keeper.take(now, {ways, size, unused_mb * kMb, yields});
       if (!going.empty()) return going;
     }
     return {};
@@ -35,7 +35,6 @@ class WaysBack : public ::testing::Test {
   std::map<WayBack, std::uint64_t> ways{{WayBack::kDump, 500 * kMb}};
   std::uint64_t size = 10'000 * kMb;
   std::uint64_t yields = 0;
-  std::uint8_t self = 1;
   bool streams = true;
   TimePoint now{};
   supervisor::ClusterView view{testing::node_id(1)};
@@ -73,7 +72,8 @@ TEST_F(WaysBack, StayIfOnlyWalThatNeverYieldsWouldHelp) {
 
 TEST_F(WaysBack, GoAtAnotherMarkOnEachNode) {
   std::vector<std::uint64_t> marks;
-  for (self = 1; self <= 3; ++self) {
+  for (std::uint8_t self = 1; self <= 3; ++self) {
+    view = ClusterView(testing::node_id(self));
     std::uint64_t unused = 1200;
     while (unused > 0 && look(unused).empty()) unused -= 50;
     marks.push_back(unused);
@@ -89,7 +89,7 @@ TEST_F(WaysBack, OutlastAWrongMeasurement) {
 
 TEST_F(WaysBack, OldVersionWaitsForTheNewOne) {
   ways = {{WayBack::kOldVersion, 3000 * kMb}};
-  self = 2;
+  view = ClusterView(testing::node_id(2));
   streams = false;
   EXPECT_EQ(look(300), Ways{});
   streams = true;
