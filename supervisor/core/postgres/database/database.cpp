@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/database/database.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "supervisor/core/observation/best_copy.hpp"
@@ -43,11 +44,24 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
   c.failover.clean_up(now, observed, is_remover, out);
   c.standby_wait.tick(now, observed, cluster());
   c.election.tick(now, observed, cluster(), is_remover, out);
-  c.patroni.allow_lone_commits(c.standby_wait.alone_under());
-  c.patroni.release_slots(c.failover.departures().slot_holders());
   if (c.failover.ready() && may_run_patroni(observed, out))
-    c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
-  routes_.tick(now, observed, cluster(), c.failover.departures().nodes(), out);
+    c.patroni.tick(now, observed,
+                   {c.failover.keys().all_use_names(), c.failover.departures().slot_holders(),
+                    c.standby_wait.alone_under()},
+                   out);
+  if (observed.config.runs_patroni)
+    route_clients(now, observed, out);
+}
+
+void Database::route_clients(const Now& now, const Observation& observed, Effects& out) {
+  auto servers =
+      database_servers(now, observed, cluster(),
+                       routed_ ? *routed_ : remembered_servers(observed.config, observed.state),
+                       failover().departures().nodes());
+  if (routed_ && std::ranges::is_permutation(*routed_, servers))
+    return;
+  routed_ = servers;
+  out.push(RouteClients{std::move(servers)});
 }
 
 }  // namespace fluxpg::supervisor

@@ -80,11 +80,12 @@ class Database {
     Patroni patroni;
   };
   bool may_run_patroni(const Observation& observed, Effects& out);
+  void route_clients(const Now& now, const Observation& observed, Effects& out);
 
   bool takes_name_ = false;
   bool patroni_is_held_ = false;
   Resignation resignation_;
-  ClientRoutes routes_;
+  std::optional<std::vector<DatabaseServer>> routed_;  // as HAProxy was last told
   OfCluster of_cluster_;
 };
 

@@ -102,18 +102,4 @@ std::vector<DatabaseServer> database_servers(const Now& now, const Observation& 
   return servers;
 }
 
-void ClientRoutes::tick(const Now& now, const Observation& observed,
-                        const record::PatroniCluster& patroni, const std::set<NodeId>& departed,
-                        Effects& out) {
-  if (!observed.config.runs_patroni)
-    return;
-  auto servers = database_servers(
-      now, observed, patroni, told_ ? *told_ : remembered_servers(observed.config, observed.state),
-      departed);
-  if (told_ && std::ranges::is_permutation(*told_, servers))
-    return;
-  told_ = servers;
-  out.push(RouteClients{std::move(servers)});
-}
-
 }  // namespace fluxpg::supervisor

@@ -2,7 +2,7 @@
 // among them.
 #pragma once
 
-#include <optional>
+#include <set>
 #include <vector>
 
 #include "supervisor/core/interface/effects.hpp"
@@ -22,15 +22,5 @@ std::vector<DatabaseServer> database_servers(const Now& now, const Observation& 
                                              const record::PatroniCluster& patroni,
                                              const std::vector<DatabaseServer>& before,
                                              const std::set<NodeId>& departed = {});
-
-// Passes each change to HAProxy.
-class ClientRoutes {
- public:
-  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
-            const std::set<NodeId>& departed, Effects& out);
-
- private:
-  std::optional<std::vector<DatabaseServer>> told_;
-};
 
 }  // namespace fluxpg::supervisor

@@ -93,7 +93,8 @@ bool Patroni::restored_so_far(const Observation& observed) const {
   return settings.restores || settings.has_repository;
 }
 
-void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Effects& out) {
+void Patroni::tick(const Now& now, const Observation& observed, const Situation& situation,
+                   Effects& out) {
   const EtcdView& view = observed.view;
   const bool down = observed.host.patroni.is_down();
   if (!observed.config.runs_patroni || !observed.host_known || observed.stopping ||
@@ -120,8 +121,7 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
     return;
   RunPatroni wanted{patroni_hosts(observed),
                     kept && view.database().empty() ? kept_copy(view)->system_id : view.database(),
-                    by_name,
-                    {}};
+                    situation.by_name};
   if (wanted.etcd_hosts.empty())
     return;
   const bool would_create = wanted.system_id_expected.empty() && !observed.host.postgres_data;
@@ -131,22 +131,21 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   wanted.restores =
       would_create ? std::holds_alternative<RestoreDatabase>(choice) : restored_so_far(observed);
   wanted.standing = standing_tag(observed);
-  wanted.departed = departed_;
-  // A new database must start with its settings, because the first set-up may need a library or
-  // wal_level.
-  if (!view.patroni_initialized() && !observed.settings &&
-      !observed.config.postgres_settings.empty())
-    return;
-  const bool settings_work = observed.settings && observed.settings->error.empty();
-  if (view.patroni_initialized())
+  wanted.departed = situation.departed;
+  if (view.patroni_initialized()) {
     wanted.parameters = wanted_.parameters;  // no longer used, and no reason to reload Patroni
-  if (!view.patroni_initialized() && settings_work)
-    wanted.parameters = observed.config.postgres_settings;
-  wanted.strict_commit = view.patroni_initialized()
-                             ? wanted_.strict_commit
-                             : record::is_strict(observed.config.strict_commit, observed.instances);
+    wanted.strict_commit = wanted_.strict_commit;
+  } else {
+    // A new database must start with its settings, because the first set-up may need a library or
+    // wal_level.
+    if (!observed.settings && !observed.config.postgres_settings.empty())
+      return;
+    if (observed.settings && observed.settings->error.empty())
+      wanted.parameters = observed.config.postgres_settings;
+    wanted.strict_commit = record::is_strict(observed.config.strict_commit, observed.instances);
+  }
   wanted.keeps_data = observed.state.keeps_postgres();
-  wanted.alone_under = alone_under_;
+  wanted.alone_under = situation.alone_under;
   wanted.leaves = observed.state.consents();
   const bool runs = observed.host.patroni.state == Process::State::kRunning;
   const bool repeats = down ? now.boot >= retry_at_ : runs && may_be_unread_;

@@ -9,12 +9,13 @@ namespace fluxpg::supervisor {
 
 class Patroni {
  public:
-  // `by_name`: the other nodes reach PostgreSQL here by the name of this node, not by its address.
-  void tick(const Now& now, const Observation& observed, bool by_name, Effects& out);
-  // Call it before tick(), with the departed nodes.
-  void release_slots(const std::vector<std::string>& nodes) { departed_ = nodes; }
-  // The same with the revision of /sync that StandbyWait gives.
-  void allow_lone_commits(std::int64_t revision) { alone_under_ = revision; }
+  // What other rules have decided. See RunPatroni.
+  struct Situation {
+    bool by_name = false;
+    std::vector<std::string> departed = {};
+    std::int64_t alone_under = 0;
+  };
+  void tick(const Now& now, const Observation& observed, const Situation& situation, Effects& out);
   // True if it was configured, and should run since then.
   bool is_configured() const { return !wanted_.etcd_hosts.empty(); }
 
@@ -25,8 +26,6 @@ class Patroni {
   bool restored_so_far(const Observation& observed) const;
 
   RunPatroni wanted_;
-  std::vector<std::string> departed_;
-  std::int64_t alone_under_ = 0;
   // The configuration has changed while Patroni started, when it cannot reload.
   bool may_be_unread_ = false;
   TimePoint member_since_ = kNever;  // when this node, as a member, first could start Patroni

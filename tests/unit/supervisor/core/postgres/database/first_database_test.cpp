@@ -40,7 +40,7 @@ struct FirstDatabaseTest : ::testing::Test {
     core.hears(info, state);
   }
   std::vector<RunPatroni> runs() {
-    patroni.tick(core.now, core.observed(), true, core.out);
+    patroni.tick(core.now, core.observed(), {.by_name = true}, core.out);
     return core.done<RunPatroni>();
   }
   void tick() { first.tick(core.now, core.observed(), false, core.out); }

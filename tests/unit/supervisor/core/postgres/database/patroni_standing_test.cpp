@@ -18,7 +18,7 @@ TEST(PatroniStanding, ClosedPortsAreToldWhileEtcdAnswersNoRead) {
   core.read();
   Patroni patroni;
   const auto tags_sent = [&] {
-    patroni.tick(core.now, core.observed(), true, core.out);
+    patroni.tick(core.now, core.observed(), {.by_name = true}, core.out);
     std::vector<std::string> tags;
     for (const RunPatroni& run : core.done<RunPatroni>()) tags.push_back(run.standing);
     return tags;
