@@ -52,7 +52,7 @@
   what: asks the pool to end the connections of etcd and Patroni
   test: health_test DeadConnections.OfOtherProgramsAreLeftToThem
   changes:
-    - file: supervisor/core/postgres/routing/dead_connections.cpp
+    - file: supervisor/core/postgres/routing/pool.cpp
       text: each.owner == TcpConnection::Owner::kOther
       becomes: false
 
@@ -60,6 +60,6 @@
   what: keeps the stalled connection of a node that has vanished
   test: health_test DeadConnections.NodeMustTalkOnSomeConnection
   changes:
-    - file: supervisor/core/postgres/routing/dead_connections.cpp
+    - file: supervisor/core/postgres/routing/pool.cpp
       text: silent_nodes.contains(each.peer.address)
       becomes: false

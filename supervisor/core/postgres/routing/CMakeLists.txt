@@ -1,2 +1,2 @@
-fluxpg_module(fluxpg_routing dead_connections.cpp pool.cpp route_chooser.cpp routing.cpp)
+fluxpg_module(fluxpg_routing pool.cpp route_chooser.cpp routing.cpp)
 target_link_libraries(fluxpg_routing PUBLIC fluxpg_view PRIVATE fluxpg_tcp_silence)

@@ -1,8 +1,9 @@
-// Decides how this node's pool runs: its share of PostgreSQL's sessions, and whether they pass the
-// router of local reads.
+// Decides how this node's pool runs: its share of PostgreSQL's sessions, whether they pass the
+// router of local reads, and which connections are dead.
 #pragma once
 
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "supervisor/core/interface/agent_config.hpp"
@@ -17,6 +18,11 @@ std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes);
 // A warning for each limit of this server that the pools or the replication of so many nodes would
 // exceed.
 std::vector<Problem> settings_too_low(const health::Sample& server, std::uint64_t nodes);
+// The connections of HAProxy and the pool whose other end has vanished, or that the network has
+// dropped, whichever end has opened them. Their clients would wait, and their transactions would
+// keep their locks. `nodes` are the addresses of the other nodes.
+std::vector<TcpConnection> dead_connections(const std::vector<TcpConnection>& connections,
+                                            const std::set<std::string>& nodes);
 
 class Pool {
  public:

@@ -1,5 +1,3 @@
-#include "supervisor/core/postgres/routing/dead_connections.hpp"
-
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
@@ -7,6 +5,7 @@
 
 #include <algorithm>
 
+#include "supervisor/core/postgres/routing/pool.hpp"
 #include "supervisor/daemon/probes/network/tcp_connections.hpp"
 
 namespace fluxpg::daemon {
