@@ -82,6 +82,10 @@ bool is_on(const Json& json, const char* field) {
   return word == "true" || word == "on" || word == "yes" || word == "1";
 }
 
+bool has_pause(const Json& config) {
+  return config.contains("pause") && config.at("pause") == Json(true);
+}
+
 PatroniCluster::Member member_from(const Json& json) {
   PatroniCluster::Member member{host_of(text_at(json, "conn_url")),
                                 text_at(json, "role") == "replica"};
@@ -125,11 +129,15 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
       config_revision = revision;
       quorum_commit = text_at(json, "synchronous_mode") == "quorum";
       strict_commit = is_on(json, "synchronous_mode_strict");
-      paused = json.value("pause", Json(false)) == Json(true);
+      paused = has_pause(json);
     } else {
       members[std::string(name.substr(kMembers.size()))] = member_from(json);
     }
   }
+}
+
+bool patroni_is_paused(std::string_view config_json) {
+  return has_pause(Json::parse(config_json, nullptr, false));
 }
 
 bool PatroniCluster::is_in_reserve(const std::string& name) const {
