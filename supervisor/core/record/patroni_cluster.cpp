@@ -1,7 +1,6 @@
 #include "supervisor/core/record/patroni_cluster.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
@@ -18,29 +17,20 @@ std::string text_at(const Json& json, const char* field) {
   return found != json.end() && found->is_string() ? found->get<std::string>() : "";
 }
 
-std::vector<std::string> comma_separated(std::string_view text) {
-  std::vector<std::string> result;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(','), text.size());
-    if (end > 0)
-      result.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  std::sort(result.begin(), result.end());
-  return result;
-}
-
 std::int64_t number_at(const Json& json, const char* field) {
   const auto found = json.find(field);
   return found != json.end() && found->is_number_integer() ? found->get<std::int64_t>() : 0;
 }
 
+const Json& list_at(const Json& json, const char* field) {
+  static const Json kEmpty = Json::array();
+  const auto found = json.find(field);
+  return found != json.end() && found->is_array() ? *found : kEmpty;
+}
+
 std::vector<std::string> texts_at(const Json& json, const char* field) {
   std::vector<std::string> result;
-  const auto found = json.find(field);
-  if (found == json.end() || !found->is_array())
-    return result;
-  for (const Json& item : *found) {
+  for (const Json& item : list_at(json, field)) {
     if (item.is_string())
       result.push_back(item);
   }
@@ -50,10 +40,7 @@ std::vector<std::string> texts_at(const Json& json, const char* field) {
 std::vector<TimePart> parts_at(const Json& json, const char* field) {
   constexpr std::int64_t kDay = 86'400'000;
   std::vector<TimePart> result;
-  const auto found = json.find(field);
-  if (found == json.end() || !found->is_array())
-    return result;
-  for (const Json& item : *found)
+  for (const Json& item : list_at(json, field))
     result.push_back(
         {text_at(item, "name"), std::clamp<std::int64_t>(number_at(item, "ms"), 0, kDay)});
   return result;
@@ -115,7 +102,7 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
     is_being_made = value.empty();
   } else if (name == "status") {
     status = value;
-  } else if (name == "sync" || name == "config" || name.substr(0, kMembers.size()) == kMembers) {
+  } else if (name == "sync" || name == "config" || name.starts_with(kMembers)) {
     const Json json = Json::parse(value, nullptr, false);
     if (!json.is_object())
       return;
@@ -124,7 +111,8 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
       sync_revision = revision;
       quorum = number_at(json, "quorum");
       sync_primary = text_at(json, "leader");
-      standbys = comma_separated(text_at(json, "sync_standby"));
+      standbys = words_of(text_at(json, "sync_standby"), ",");
+      std::ranges::sort(standbys);
     } else if (name == "config") {
       config_revision = revision;
       quorum_commit = text_at(json, "synchronous_mode") == "quorum";
@@ -167,8 +155,6 @@ std::string to_json(const Promise& promise) {
 
 Promise promise_from_json(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
-  if (!json.is_object())
-    return {};
   return {texts_at(json, "fenced"), number_at(json, "leader_revision"), number_at(json, "at_ms")};
 }
 
@@ -187,8 +173,6 @@ std::string to_json(const ReplacedPrimary& replaced) {
 
 ReplacedPrimary replaced_from_json(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
-  if (!json.is_object())
-    return {};
   return {text_at(json, "name"),     texts_at(json, "promised_by"),
           number_at(json, "at_ms"),  number_at(json, "leader_revision"),
           text_at(json, "sickness"), number_at(json, "sick_in_a_row"),
@@ -227,9 +211,7 @@ std::string sync_of_two(const std::string& primary, const std::string& standby) 
 
 std::string unanimous_sync(const std::vector<std::string>& nodes) {
   CHECK(!nodes.empty());
-  std::string list;
-  for (const std::string& node : nodes)
-    list += (list.empty() ? "" : ",") + node;
+  const std::string list = joined(nodes, ",");
   return as_text({{"leader", kLostPrimary}, {"sync_standby", list}, {"quorum", nodes.size() - 1}});
 }
 
