@@ -86,7 +86,11 @@ class Agent::Impl {
     upkeep_.take(now, input);
     return judge(now);
   }
-  bool take(const Now& now, const ForUpkeep auto& input) { return upkeep_.take(now, input); }
+  template <ForUpkeep Each>
+  bool take(const Now& now, const Each& input) {
+    upkeep_.take(now, input);
+    return OneOf<Each, ServerSeen, PrimaryWillStop, PoolDrained>;  // the clients' route may change
+  }
 
   // These hand an answer of etcd to the part that asked. A step follows, unless one returns false.
   bool deliver(ViewStep tag, const EtcdReply& reply) {

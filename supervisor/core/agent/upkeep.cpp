@@ -31,12 +31,7 @@ void Upkeep::publish(const Now& now, const ReportPart& part) {
   report_.set(now.boot, part, with_.out);
 }
 
-bool Upkeep::take(const Now& now, const PartMeasured& measured) {
-  publish(now, measured.part);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const ServerExamined& examined) {
+void Upkeep::take(const Now& now, const ServerExamined& examined) {
   std::string sick = std::move(findings_.sick);
   findings_ = examined.findings;
   findings_.sick = std::move(sick);
@@ -50,7 +45,6 @@ bool Upkeep::take(const Now& now, const ServerExamined& examined) {
   }
   publish_vitals(now);
   share_cores(now);
-  return false;
 }
 
 void Upkeep::publish_vitals(const Now& now) {
@@ -79,7 +73,7 @@ void Upkeep::share_cores(const Now& now) {
   shares_cores_ = cores_.are_needed();
 }
 
-bool Upkeep::take(const Now& now, const DiagnosisSeen& seen) {
+void Upkeep::take(const Now& now, const DiagnosisSeen& seen) {
   control_file_is_damaged_ = seen.control_file_is_damaged;
   const Repair& repair = with_.work.repair();
   DiagnosisReport said = seen.report;
@@ -88,22 +82,11 @@ bool Upkeep::take(const Now& now, const DiagnosisSeen& seen) {
     said.stuck = standby_stuck(with_.config.name, report::trouble_of(*standstill)).text;
   said.repair = with_.work.replacement_wait();
   publish(now, said == DiagnosisReport{} ? std::nullopt : std::optional(said));
-  return false;
 }
 
-// ---- pages, the disk and dumps ----
+// ---- the disk, dumps and backups ----
 
-bool Upkeep::take(const Now& now, const PagesSeen& seen) {
-  pages_.take(now.boot, seen, with_.out);
-  return false;
-}
-
-bool Upkeep::take(const Now&, const IndexRebuildEnded& ended) {
-  pages_.take(ended);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const DiskSeen& seen) {
+void Upkeep::take(const Now& now, const DiskSeen& seen) {
   const auto urgent_state = [this] {
     health::Report report;
     disk_.fill(report);
@@ -116,32 +99,15 @@ bool Upkeep::take(const Now& now, const DiskSeen& seen) {
   if (urgent_state() != before && with_.view.report_of(with_.view.self()) != nullptr)
     publish_vitals(now);
   if (!with_.config.runs_patroni)
-    return false;
+    return;
   const bool is_upgraded = with_.upgrade.stage() != UpgradeStage::kNone;
   dumps_.take(now, disk_.seen(), {routing_.server().state, backups().figures, is_upgraded},
               with_.out);
   publish(now, dumps_.report());
-  return false;
 }
 
-bool Upkeep::take(const Now& now, const WalHoldersSeen& seen) {
+void Upkeep::take(const Now& now, const WalHoldersSeen& seen) {
   disk_.take(now, seen, with_.database.cluster(), with_.out);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const WalFreed& freed) {
-  disk_.take(now, freed);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const DumpTaskEnded& ended) {
-  dumps_.take(now, ended);
-  return false;
-}
-
-bool Upkeep::take(const Now&, const BackupsReported& backups) {
-  backups_ = backups.report;
-  return false;
 }
 
 // The report is seconds old, and the repository stops giving out the latest state as soon as an
@@ -164,66 +130,21 @@ ToolReport Upkeep::backups() const {
   return report;
 }
 
-// ---- variables ----
-
-bool Upkeep::take(const Now&, const VariablesRead& read) {
-  variables_.take(read);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const RolesSeen& seen) {
-  variables_.take(now, seen);
-  return false;
-}
-
-bool Upkeep::take(const Now&, const RolesChanged& changed) {
-  variables_.take(changed, with_.out);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const SettingsSeen& seen) {
-  variables_.take(now, seen);
-  return false;
-}
-
 // ---- clients ----
 
-bool Upkeep::take(const Now&, const ServerSeen& seen) {
+void Upkeep::take(const Now&, const ServerSeen& seen) {
   routes_ = true;
   routing_.take(seen);
   pool_.follow(seen, with_.out);
-  return true;
 }
 
-bool Upkeep::take(const Now& now, const PrimaryWillStop& stop) {
-  routing_.take(now, stop, with_.out);
-  return true;
-}
-
-bool Upkeep::take(const Now&, const PoolDrained& drained) {
-  routing_.take(drained);
-  return true;
-}
-
-bool Upkeep::take(const Now&, const PoolSeen& seen) {
-  routing_.take(seen);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const RouterSeen& seen) {
+void Upkeep::take(const Now& now, const RouterSeen& seen) {
   pool_.take(seen, with_.out);
   publish(now, pool_.reads());
-  return false;
 }
 
-bool Upkeep::take(const Now&, const ConnectionsSeen& seen) {
-  pool_.take(seen, with_.out);
-  return false;
-}
-
-bool Upkeep::take(const Now& now, const TrafficSeen& seen) {
+void Upkeep::take(const Now& now, const TrafficSeen& seen) {
   publish(now, std::optional(with_.work.placement().report(with_.config, seen)));
-  return false;
 }
 
 LeaderWatch Upkeep::route(const Now& now, const Observation& observed) {

@@ -37,28 +37,27 @@ class Upkeep {
   // A RouteReport has changed, so the next route() cannot wait.
   void note_route_news() { route_has_news_ = true; }
 
-  // These return true if a step is due.
-  bool take(const Now& now, const PartMeasured& measured);
-  bool take(const Now& now, const ServerExamined& examined);
-  bool take(const Now& now, const DiagnosisSeen& seen);
-  bool take(const Now& now, const PagesSeen& seen);
-  bool take(const Now& now, const IndexRebuildEnded& ended);
-  bool take(const Now& now, const DiskSeen& seen);
-  bool take(const Now& now, const WalHoldersSeen& seen);
-  bool take(const Now& now, const WalFreed& freed);
-  bool take(const Now& now, const DumpTaskEnded& ended);
-  bool take(const Now& now, const BackupsReported& backups);
-  bool take(const Now& now, const VariablesRead& read);
-  bool take(const Now& now, const RolesSeen& seen);
-  bool take(const Now& now, const RolesChanged& changed);
-  bool take(const Now& now, const SettingsSeen& seen);
-  bool take(const Now& now, const ServerSeen& seen);
-  bool take(const Now& now, const PrimaryWillStop& stop);
-  bool take(const Now& now, const PoolDrained& drained);
-  bool take(const Now& now, const PoolSeen& seen);
-  bool take(const Now& now, const RouterSeen& seen);
-  bool take(const Now& now, const ConnectionsSeen& seen);
-  bool take(const Now& now, const TrafficSeen& seen);
+  void take(const Now& now, const PartMeasured& measured) { publish(now, measured.part); }
+  void take(const Now& now, const ServerExamined& examined);
+  void take(const Now& now, const DiagnosisSeen& seen);
+  void take(const Now& now, const PagesSeen& seen) { pages_.take(now.boot, seen, with_.out); }
+  void take(const Now&, const IndexRebuildEnded& ended) { pages_.take(ended); }
+  void take(const Now& now, const DiskSeen& seen);
+  void take(const Now& now, const WalHoldersSeen& seen);
+  void take(const Now& now, const WalFreed& freed) { disk_.take(now, freed); }
+  void take(const Now& now, const DumpTaskEnded& ended) { dumps_.take(now, ended); }
+  void take(const Now&, const BackupsReported& backups) { backups_ = backups.report; }
+  void take(const Now&, const VariablesRead& read) { variables_.take(read); }
+  void take(const Now& now, const RolesSeen& seen) { variables_.take(now, seen); }
+  void take(const Now&, const RolesChanged& changed) { variables_.take(changed, with_.out); }
+  void take(const Now& now, const SettingsSeen& seen) { variables_.take(now, seen); }
+  void take(const Now& now, const ServerSeen& seen);
+  void take(const Now& now, const PrimaryWillStop& stop) { routing_.take(now, stop, with_.out); }
+  void take(const Now&, const PoolDrained& drained) { routing_.take(drained); }
+  void take(const Now&, const PoolSeen& seen) { routing_.take(seen); }
+  void take(const Now& now, const RouterSeen& seen);
+  void take(const Now&, const ConnectionsSeen& seen) { pool_.take(seen, with_.out); }
+  void take(const Now& now, const TrafficSeen& seen);
 
   // Call this in each step, and tick() once a second.
   LeaderWatch route(const Now& now, const Observation& observed);
