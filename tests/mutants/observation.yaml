@@ -199,8 +199,8 @@
   what: repeats lost news only in the reader's turn
   test: supervisor_test ManyReports.LostNewsIsRepeatedSoon
   changes:
-    - file: supervisor/core/interface/bulletin_pace.cpp
-      text: std::clamp(facts.calm_for, kBulletinRepeat, round)
+    - file: supervisor/core/view/own_report.cpp
+      text: std::clamp(calm_for, kBulletinRepeat, round)
       becomes: round
 
 - name: trusts-dead-author

@@ -1,11 +1,14 @@
 #include "supervisor/core/view/own_report.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace fluxpg::supervisor {
 
 namespace {
 
+constexpr Duration kBulletinRepeat = seconds(2);
+constexpr std::int64_t kFullRateUpTo = 5;  // nodes
 // A reader that misses a withdrawal would believe the old part until the end of its grace.
 constexpr Duration kWithdrawalIsRepeatedFor = seconds(20);
 
@@ -128,10 +131,21 @@ void OwnReport::repeat(TimePoint now, Effects& out) {
   }
 }
 
-Pace OwnReport::pace_for(TimePoint now, const Reader& reader, const Own& own) const {
+// The readers without the full rate take turns, and together cost as much as one with it. So a
+// node's traffic hardly grows with the cluster.
+OwnReport::Pace OwnReport::pace_for(TimePoint now, const Reader& reader, const Own& own) const {
+  const std::int64_t nodes = std::ssize(readers_) + 1;
   const bool both_decide = decides_ && takes_decisions(reader.node) && !figures_can_wait(own.part);
+  if (nodes <= kFullRateUpTo || both_decide)
+    return {kBulletinRepeat};
+  const Duration round = nodes * kBulletinRepeat;
+  const Duration until_turn =
+      round - (now.time_since_epoch() + reader.turn * kBulletinRepeat) % round;
+  // News can be lost, so the pauses after it begin short, and double.
   const Duration calm_for = now - std::max(own.news_at, reader.since);
-  return bulletin_pace(now, {std::ssize(readers_) + 1, reader.turn, both_decide, calm_for});
+  const Duration longest = std::clamp(calm_for, kBulletinRepeat, round);
+  // The grace outlasts one lost repetition.
+  return {std::clamp(until_turn, kBulletinRepeat, longest), longest + std::min(2 * longest, round)};
 }
 
 }  // namespace fluxpg::supervisor

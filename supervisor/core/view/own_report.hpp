@@ -4,7 +4,6 @@
 #include <map>
 #include <vector>
 
-#include "supervisor/core/interface/bulletin_pace.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/view/nodes.hpp"
 
@@ -24,13 +23,20 @@ class OwnReport {
     ReportPart part;
     TimePoint news_at{};
   };
+  struct Pace {
+    Duration pause;    // until the next repetition
+    Duration grace{};  // for so long the reader treats the part as if it had just arrived
+
+    // At the full rate, figures also go out as soon as they change. News always does.
+    bool is_full() const { return grace == Duration::zero(); }
+  };
   struct Sent {
     TimePoint at{};
     Duration pause{};
   };
   struct Reader {
     NodeView node;
-    std::int64_t turn = 0;
+    std::int64_t turn = 0;  // its place, counted from this node's
     TimePoint since{};
     std::map<std::size_t, Sent> sent;  // by the index of the part
   };
