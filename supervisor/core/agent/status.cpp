@@ -1,7 +1,6 @@
 #include "supervisor/core/agent/status.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "base/search.hpp"
 #include "supervisor/core/agent/problems.hpp"
@@ -23,10 +22,13 @@ using gossip::State;
 
 namespace {
 
-MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
-              const etcd::Member* member) {
+MemberRow row(const Now& now, const Observation& facts, const Seat& seat) {
+  const NodeId& node = seat.node;
+  const bool is_member = seat.role != EtcdRole::kNone;
   MemberRow out;
   out.node = node;
+  out.member = seat.member;
+  out.role = seat.role;
   if (const gossip::NodeInfo* info = node ? facts.info(node) : nullptr; info != nullptr) {
     out.name = info->name;
     out.endpoint = to_text(info->gossip_endpoint());
@@ -46,12 +48,10 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
     if (out.goes_on_purpose)
       out.note = "announced a planned stop " + whole_seconds(now.boot - heard->since) + " ago";
   }
-  if (member != nullptr) {
-    out.member = member->id;
-    out.role = member->learner ? EtcdRole::kLearner : EtcdRole::kVoter;
-    out.leader = facts.view.own() && facts.view.own()->leader == member->id;
+  if (is_member) {
+    out.leader = facts.view.own() && facts.view.own()->leader == seat.member;
     if (out.name.empty())
-      out.name = facts.name_of(member->id);
+      out.name = facts.name_of(seat.member);
     if (alive_and_leaving(node, facts)) {
       out.goes_on_purpose = true;
       out.note = "leaves for good: it consents to its removal";
@@ -62,7 +62,7 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
   if (const std::string at = facts.address_of(node);
       out.note.empty() && !at.empty() && has_moved(out.name, at))
     out.note = "has moved to " + at;
-  if (member == nullptr && alive_and_leaving(node, facts))
+  if (!is_member && alive_and_leaving(node, facts))
     out.note = "has left the cluster";
   const bool alive = node && facts.alive(node);
   if (node)
@@ -73,25 +73,19 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
     out.note = "live but unlisted: " + facts.listing.describe(now, facts.address_of(node)) +
                "; a live member is never removed";
   }
-  if (const std::string silent = member == nullptr ? "" : silent_etcd(now, facts, node);
-      !silent.empty()) {
+  if (const std::string silent = silent_etcd(now, facts, node); is_member && !silent.empty())
     out.note += (out.note.empty() ? "" : "; ") + silent;
-  }
   return out;
 }
 
 void tell_members(const Now& now, const Observation& facts, NodeStatus& out) {
-  std::set<NodeId> told;
-  for (const Seat& seat : seats_of(facts)) {
-    out.members.push_back(row(now, facts, seat.node, &seat.member));
-    told.insert(seat.node);
-  }
+  for (const Seat& seat : seats_of(facts))
+    out.members.push_back(row(now, facts, seat));
   for (const NodeId& id : out.nodes) {
-    if (told.count(id) == 0)
-      out.members.push_back(row(now, facts, id, nullptr));
+    if (!std::ranges::contains(out.members, id, &MemberRow::node))
+      out.members.push_back(row(now, facts, {{}, EtcdRole::kNone, id}));
   }
-  std::ranges::sort(out.members,
-                    [](const MemberRow& a, const MemberRow& b) { return a.name < b.name; });
+  std::ranges::sort(out.members, {}, &MemberRow::name);
 }
 
 void tell_links(const Observation& facts, NodeStatus& out) {

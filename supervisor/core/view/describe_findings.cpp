@@ -1,4 +1,5 @@
 #include "base/search.hpp"
+#include "base/text.hpp"
 #include "supervisor/core/view/describe.hpp"
 
 namespace fluxpg::supervisor {
@@ -69,10 +70,7 @@ std::string standbys_without(const ClusterView& view, const std::string& slot) {
     if (is_standby && (report == nullptr || std::ranges::none_of(report->slots, is_copy)))
       names.insert(node.name);
   }
-  std::string text;
-  for (const std::string& name : names)
-    text += (text.empty() ? "" : " or ") + name;
-  return text;
+  return joined({names.begin(), names.end()}, " or ");
 }
 
 }  // namespace

@@ -1,4 +1,3 @@
-#include "base/search.hpp"
 #include "supervisor/core/view/describe.hpp"
 
 namespace fluxpg::supervisor {
@@ -11,15 +10,6 @@ using NamedReports = std::vector<std::pair<std::string, const Report*>>;
 
 std::string in_mb(std::uint64_t count) {
   return std::to_string(count) + " MB";
-}
-
-void describe_ports(const std::string& name, const Report& report, NodeStatus& status) {
-  for (const auto& [port, fault] : report.ports) {
-    if (fault.empty())
-      continue;
-    status.add(
-        {"port-fails", name, "port " + port + " of " + name + " " + fault, Severity::kError, port});
-  }
 }
 
 void describe_member(const std::string& name, const Report& report, const Report* primary,
@@ -37,7 +27,18 @@ void describe_member(const std::string& name, const Report& report, const Report
                     " runs without fluxpg's module, so it may show unconfirmed commits and cannot "
                     "serve the pool"});
   }
-  describe_ports(name, report, status);
+  for (const auto& [port, fault] : report.ports) {
+    if (!fault.empty())
+      status.add({"port-fails", name, "port " + port + " of " + name + " " + fault,
+                  Severity::kError, port});
+  }
+  if (!report.refused_settings.empty()) {
+    status.add(
+        {"settings-refused", name,
+         "PostgreSQL on " + name +
+             " did not start with the new settings, and runs with the last ones that worked: " +
+             report.refused_settings});
+  }
   if (report.lacks_mb != 0) {
     status.add({"disk-full", name,
                 "the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there" +
@@ -107,18 +108,6 @@ void describe_pages(const NamedReports& reports, NodeStatus& status) {
                                   : "The newest intact backup ended at " + backup)});
 }
 
-void describe_settings(const NamedReports& reports, NodeStatus& status) {
-  for (const auto& [name, report] : reports) {
-    if (!report->refused_settings.empty()) {
-      status.add(
-          {"settings-refused", name,
-           "PostgreSQL on " + name +
-               " did not start with the new settings, and runs with the last ones that worked: " +
-               report->refused_settings});
-    }
-  }
-}
-
 void describe_writes(const Report* leader, const std::string& name, NodeStatus& status) {
   status.writable = leader->commits();
   if (leader->busy) {
@@ -161,7 +150,6 @@ void describe_vitals(const ClusterView& view, NodeStatus& status) {
     reports.emplace_back(member.name, report);
   }
   describe_pages(reports, status);
-  describe_settings(reports, status);
   if (primary != nullptr)
     describe_writes(primary, view.name_of(view.primary()), status);
 }

@@ -1,7 +1,6 @@
 #include "supervisor/core/view/nodes.hpp"
 
-#include "base/search.hpp"
-#include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/observation/last_known_voters.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -29,20 +28,19 @@ NodeView view_of(const Observation& observed, const NodeId& id) {
 }  // namespace
 
 std::vector<Seat> seats_of(const Observation& observed) {
-  const std::vector<KnownVoter>& known = observed.state.voters();
   std::vector<Seat> seats;
+  const auto add = [&](MemberId member, EtcdRole role) {
+    const NodeId bound = observed.node_of(member);
+    // The keys cannot be read without a majority.
+    const KnownVoter* known = bound ? nullptr : find(observed.state.voters(), member);
+    seats.push_back({member, role, known == nullptr ? bound : known->node});
+  };
   if (observed.view.has_list()) {
     for (const etcd::Member& member : observed.view.list().members)
-      seats.push_back({{member.id, member.name, {}, {}, member.learner}, {}});
+      add(member.id, member.learner ? EtcdRole::kLearner : EtcdRole::kVoter);
   } else {
-    for (const KnownVoter& voter : known)
-      seats.push_back({{voter.member, voter.name, {}, {}, false}, {}});
-  }
-  for (Seat& seat : seats) {
-    seat.node = observed.node_of(seat.member.id);
-    const auto voter = std::ranges::find(known, seat.member.id, &KnownVoter::member);
-    if (!seat.node && voter != known.end())
-      seat.node = voter->node;  // the keys cannot be read without a majority
+    for (const KnownVoter& voter : observed.state.voters())
+      add(voter.member, EtcdRole::kVoter);
   }
   return seats;
 }
@@ -59,9 +57,9 @@ std::vector<NodeView> nodes_of(const Observation& observed) {
     auto node = std::ranges::find(nodes, seat.node, &NodeView::id);
     if (node == nodes.end() || !seat.node)
       node = nodes.insert(nodes.end(), view_of(observed, seat.node));
-    node->role = seat.member.learner ? EtcdRole::kLearner : EtcdRole::kVoter;
+    node->role = seat.role;
     if (node->name.empty())
-      node->name = observed.name_of(seat.member.id);
+      node->name = observed.name_of(seat.member);
   }
   return nodes;
 }

@@ -31,7 +31,8 @@ struct NodeView {
 };
 
 struct Seat {
-  etcd::Member member;
+  MemberId member;
+  EtcdRole role = EtcdRole::kNone;
   NodeId node;  // zero: none claims it
 };
 // etcd's members, or the last known voters while it cannot be read.
