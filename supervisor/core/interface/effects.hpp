@@ -58,12 +58,8 @@ class Effects {
 
   // The purpose of an answered request. nullopt: no part waits for the answer.
   std::optional<Purpose> answered(RequestId id) {
-    const auto found = pending_.find(id);
-    if (found == pending_.end())
-      return std::nullopt;
-    const Purpose purpose = found->second;
-    pending_.erase(found);
-    return purpose;
+    const auto found = pending_.extract(id);
+    return found ? std::optional(found.mapped()) : std::nullopt;
   }
 
   Actions take() { return std::exchange(actions_, {}); }

@@ -11,14 +11,14 @@ const char* to_text(const LifeCycle& life) {
   return kNames[life.index()];
 }
 
+const life::Member* NodeState::membership() const {
+  return is<life::Restoring>() ? &as<life::Restoring>()->before : as<life::Member>();
+}
+
 const ClusterMemory* NodeState::memory() const {
-  if (const auto* member = as<life::Member>())
-    return &member->memory;
   if (const auto* evicted = as<life::Evicted>())
     return &evicted->memory;
-  if (const auto* restoring = as<life::Restoring>())
-    return &restoring->before.memory;
-  return nullptr;
+  return membership() == nullptr ? nullptr : &membership()->memory;
 }
 
 ClusterId NodeState::cluster() const {
@@ -26,9 +26,7 @@ ClusterId NodeState::cluster() const {
 }
 
 MemberId NodeState::member() const {
-  if (const auto* restoring = as<life::Restoring>())
-    return restoring->before.id;
-  return is<life::Member>() ? as<life::Member>()->id : MemberId{};
+  return membership() == nullptr ? MemberId{} : membership()->id;
 }
 
 const std::vector<KnownVoter>& NodeState::voters() const {
@@ -48,8 +46,7 @@ const verdict::FoundingPlan* NodeState::plan() const {
     return &bootstrapping->plan;
   if (const auto* abandoning = as<life::Abandoning>())
     return &abandoning->plan;
-  const auto* restoring = as<life::Restoring>();
-  const life::Member* member = restoring == nullptr ? as<life::Member>() : &restoring->before;
+  const life::Member* member = membership();
   return member == nullptr || !member->plan ? nullptr : &*member->plan;
 }
 

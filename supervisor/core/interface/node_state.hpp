@@ -165,6 +165,7 @@ struct NodeState {
   const State* as() const {
     return std::get_if<State>(&life);
   }
+  const life::Member* membership() const;  // also while it restores; nullptr: it is no member
   // nullptr: this node belongs to no cluster.
   const ClusterMemory* memory() const;
   ClusterId cluster() const;  // zero: it belongs to none

@@ -37,6 +37,10 @@ bool has_patroni_keys(const Observation& observed);
 struct Share {
   std::size_t voters = 0;
   std::size_t those = 0;
+  void add(bool counts) {
+    ++voters;
+    those += counts ? 1 : 0;
+  }
   std::size_t majority() const { return voters / 2 + 1; }
   bool is_majority() const { return those >= majority(); }
 };
@@ -55,10 +59,10 @@ template <class Predicate>
 Shares shares(const std::vector<KnownVoter>& voters, Predicate does) {
   Shares result;
   for (const KnownVoter& voter : voters) {
-    const std::size_t counts = does(voter) ? 1 : 0;
-    ++result.with.voters, result.with.those += counts;
+    const bool counts = does(voter);
+    result.with.add(counts);
     if (!voter.uncertain)
-      ++result.without.voters, result.without.those += counts;
+      result.without.add(counts);
   }
   return result;
 }

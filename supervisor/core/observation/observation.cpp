@@ -36,7 +36,7 @@ bool Observation::alive(const NodeId& node) const {
   if (node == self())
     return true;
   const auto* other = heard(node);
-  return other != nullptr && (other->state == State::kAlive || other->state == State::kSuspect);
+  return other != nullptr && !gossip::is_gone(other->state);
 }
 
 Standing Observation::standing(const NodeId& node) const {

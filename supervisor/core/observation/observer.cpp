@@ -119,9 +119,8 @@ void Observer::note_life(const Now& now, const etcd::Status& status) {
   const EtcdView& view = cluster_.view;
   if (!view.has_list() || status.header.cluster != view.list().header.cluster)
     return;
-  const auto bound = view.bindings().find(status.header.member);
-  if (bound != view.bindings().end())
-    cluster_.liveness.answered(bound->second.node, now.boot, status.leader);
+  if (const NodeId node = observed(now).node_of(status.header.member))
+    cluster_.liveness.answered(node, now.boot, status.leader);
 }
 
 // The signed status of this node's etcd, for another daemon.
@@ -261,7 +260,7 @@ void Observer::track_members(const Now& now) {
       cluster_.has_silent_voter = true;
     if (const std::string address = facts.address_of(node); !address.empty())
       listing_.expect(now, address);
-    if (node && (node == signing_.id() || gossip_.members().count(node) > 0))
+    if (node && facts.info(node) != nullptr)
       continue;
     const auto known = cluster_.unclaimed_since.find(member.id);
     still[member.id] = known == cluster_.unclaimed_since.end() ? now.boot : known->second;
