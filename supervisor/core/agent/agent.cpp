@@ -216,12 +216,6 @@ void Agent::Impl::forget_cluster() {
   out_.forget();
 }
 
-NodeStatus Agent::Impl::snapshot(const Now& now) const {
-  return describe(now, observer_.observed(now),
-                  {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_,
-                   first_database_, database_, upgrade_, upkeep_});
-}
-
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)
     : impl_(std::make_unique<Impl>(std::move(config), signing, std::move(state), now)) {}
 Agent::~Agent() = default;

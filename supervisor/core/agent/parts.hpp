@@ -1,5 +1,5 @@
-// The parts of an agent, and which of them gets each input. inputs.cpp records an input, and
-// agent.cpp lets the parts decide.
+// The parts of an agent, and which of them gets each input. inputs.cpp records an input,
+// agent.cpp lets the parts decide, and status.cpp and problems.cpp describe them.
 #pragma once
 
 #include <algorithm>
@@ -8,12 +8,23 @@
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/core/agent/announcement.hpp"
 #include "supervisor/core/agent/peer_cache.hpp"
-#include "supervisor/core/agent/status.hpp"
+#include "supervisor/core/agent/upkeep.hpp"
+#include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
+#include "supervisor/core/etcd/member/etcd_member.hpp"
+#include "supervisor/core/etcd/member/leave.hpp"
 #include "supervisor/core/etcd/member/unreachable_leader.hpp"
+#include "supervisor/core/etcd/membership/eviction_pause.hpp"
+#include "supervisor/core/etcd/membership/reconciler.hpp"
 #include "supervisor/core/etcd/membership/step_down.hpp"
+#include "supervisor/core/etcd/recovery/recovery.hpp"
 #include "supervisor/core/observation/eligibility.hpp"
 #include "supervisor/core/observation/list_relay.hpp"
+#include "supervisor/core/observation/observer.hpp"
+#include "supervisor/core/postgres/database/database.hpp"
+#include "supervisor/core/postgres/database/first_database.hpp"
+#include "supervisor/core/postgres/maintenance/maintenance.hpp"
+#include "supervisor/core/postgres/upgrade/upgrade.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -138,6 +149,11 @@ class Agent::Impl {
   void announce(const Now& now, const Observation& observed);
   void send_probes(const Now& now);
   void forget_cluster();
+
+  // `out` already has its members and its numbers.
+  void tell_doing(const Now& now, const Observation& facts, NodeStatus& out) const;
+  void tell_problems(const Now& now, const Observation& facts, NodeStatus& out) const;
+  void tell_own_membership(const Now& now, const Observation& facts, NodeStatus& out) const;
 
   AgentConfig config_;
   NodeState state_;  // changed by Effects::become only

@@ -1,5 +1,7 @@
+// Finds the problems that the agent itself can see.
 #include "supervisor/core/agent/problems.hpp"
 
+#include "supervisor/core/agent/parts.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
@@ -84,45 +86,6 @@ void tell_voter(const Now& now, const Observation& facts, const MemberRow& membe
                  ") does not count as live: " + silent_etcd(now, facts, member.node) +
                  ", although its daemon answers; look at etcd's log there"});
   }
-}
-
-void tell_own_membership(const Now& now, const Observation& facts, const Parts& parts,
-                         NodeStatus& out) {
-  const std::string& self = out.self_name;
-  if (!facts.config.damage.empty())
-    out.add({"data-damaged", self,
-             "fluxpgd on " + self + " has damaged data: " + facts.config.damage, Severity::kError,
-             "fluxpgd"});
-  parts.observer.tell_problems(now, out);
-  if (!facts.host.unreadable.empty())
-    out.add(
-        {"data-unreadable", self,
-         facts.host.unreadable + " No program is started on this data, and it is not deleted."});
-  parts.recovery.tell_problems(now, out);
-  out.add({"etcd-not-started", self, parts.etcd.problem()});
-  out.add({"etcd-full", "", EtcdMaintenance::problem(facts)});
-  if (!facts.unwell.empty())
-    out.add({"abstains", self, "this node abstains from votes: " + facts.unwell});
-  // If this node were killed now, it would not know after its restart that it is a member.
-  if (!facts.state.cluster() && facts.view.own_answers(now) && facts.view.own_is_voter())
-    out.add({"joining", self,
-             "this node has not noted yet that it is a member of its cluster, which takes a moment "
-             "after etcd's start"});
-  if (facts.state.left()) {
-    out.add({"left", self,
-             "this node has left the cluster; `fluxpgctl leave --cancel` lets it join again"});
-  } else if (facts.state.cluster() && !facts.view.own_answers(now) &&
-             (facts.host.etcd_data || facts.view.find(facts.state.member()) != nullptr)) {
-    out.add({"etcd-silent", self,
-             "this node's own etcd does not answer" +
-                 (facts.view.own_error().empty() ? "" : ": " + facts.view.own_error())});
-  }
-  const TimePoint good =
-      facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
-  if (now.boot - good > minutes(3))
-    out.add({"no-list", "",
-             "no good answer of " + facts.config.listing.source() + " for " +
-                 whole_seconds(now.boot - good) + ": " + facts.listing.last_fault()});
 }
 
 void tell_decisions(const Now& now, const Observation& facts, const Reconciler& members,
@@ -214,11 +177,50 @@ std::string silent_etcd(const Now& now, const Observation& facts, const NodeId& 
   return "its etcd has not answered for " + whole_seconds(now.boot - since);
 }
 
-void tell_problems(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
-  tell_own_membership(now, facts, parts, out);
-  tell_decisions(now, facts, parts.members, out);
-  tell_database(now, facts, parts.database, out);
-  if (const auto& wait = parts.first_database.wait()) {
+void Agent::Impl::tell_own_membership(const Now& now, const Observation& facts,
+                                      NodeStatus& out) const {
+  const std::string& self = out.self_name;
+  if (!facts.config.damage.empty())
+    out.add({"data-damaged", self,
+             "fluxpgd on " + self + " has damaged data: " + facts.config.damage, Severity::kError,
+             "fluxpgd"});
+  observer_.tell_problems(now, out);
+  if (!facts.host.unreadable.empty())
+    out.add(
+        {"data-unreadable", self,
+         facts.host.unreadable + " No program is started on this data, and it is not deleted."});
+  recovery_.tell_problems(now, out);
+  out.add({"etcd-not-started", self, etcd_.problem()});
+  out.add({"etcd-full", "", EtcdMaintenance::problem(facts)});
+  if (!facts.unwell.empty())
+    out.add({"abstains", self, "this node abstains from votes: " + facts.unwell});
+  // If this node were killed now, it would not know after its restart that it is a member.
+  if (!facts.state.cluster() && facts.view.own_answers(now) && facts.view.own_is_voter())
+    out.add({"joining", self,
+             "this node has not noted yet that it is a member of its cluster, which takes a moment "
+             "after etcd's start"});
+  if (facts.state.left()) {
+    out.add({"left", self,
+             "this node has left the cluster; `fluxpgctl leave --cancel` lets it join again"});
+  } else if (facts.state.cluster() && !facts.view.own_answers(now) &&
+             (facts.host.etcd_data || facts.view.find(facts.state.member()) != nullptr)) {
+    out.add({"etcd-silent", self,
+             "this node's own etcd does not answer" +
+                 (facts.view.own_error().empty() ? "" : ": " + facts.view.own_error())});
+  }
+  const TimePoint good =
+      facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
+  if (now.boot - good > minutes(3))
+    out.add({"no-list", "",
+             "no good answer of " + facts.config.listing.source() + " for " +
+                 whole_seconds(now.boot - good) + ": " + facts.listing.last_fault()});
+}
+
+void Agent::Impl::tell_problems(const Now& now, const Observation& facts, NodeStatus& out) const {
+  tell_own_membership(now, facts, out);
+  tell_decisions(now, facts, members_, out);
+  tell_database(now, facts, database_, out);
+  if (const auto& wait = first_database_.wait()) {
     out.add({"no-database", "", report::why_no_database(*wait)});
     out.awaits_new_database = operator_may_end(*wait);
   }
@@ -229,7 +231,7 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   }
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);
   if (Recovery::majority_is_lost(now, facts)) {
-    parts.recovery.describe_loss(now, facts, out);
+    recovery_.describe_loss(now, facts, out);
     const Duration waited = now.boot - std::min(now.boot, facts.leaderless_since);
     for (const LostVoter& voter : out.loss->lost)
       out.doing.push_back(wait_about(voter.name, "regaining the majority",

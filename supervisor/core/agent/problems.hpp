@@ -1,12 +1,9 @@
-// Finds the problems that the agent itself can see.
+// What both a member's row in `status` and the problems say about a node.
 #pragma once
 
-#include "supervisor/core/agent/status.hpp"
+#include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
-
-// `out` already has its members and its numbers.
-void tell_problems(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out);
 
 bool alive_and_leaving(const NodeId& node, const Observation& facts);
 // Empty if the node's etcd works, or if its daemon does not answer either.

@@ -1,8 +1,8 @@
-#include "supervisor/core/agent/status.hpp"
-
+// Collects what `fluxpgctl status` and the metrics show.
 #include <algorithm>
 
 #include "base/search.hpp"
+#include "supervisor/core/agent/parts.hpp"
 #include "supervisor/core/agent/problems.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
@@ -203,48 +203,6 @@ void tell_next_change(const Now& now, const Observation& facts, const Reconciler
       waits_for));
 }
 
-void tell_doing(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
-  if (!facts.listing.last_fault().empty())
-    out.doing.push_back({"asking the Flux API again", facts.listing.last_fault()});
-  if (!facts.view.founded() || !facts.view.list_is_current(now)) {
-    for (const Activity& doing : parts.bootstrap.doing())
-      out.doing.push_back(doing);
-  } else if (const auto& wait = parts.first_database.wait()) {
-    out.doing.push_back({"getting a database", report::awaited(*wait)});
-  }
-  for (const Activity& doing : parts.recovery.doing(facts.state))
-    out.doing.push_back(doing);
-  for (const Activity& doing : parts.etcd.doing())
-    out.doing.push_back(doing);
-  out.leave = parts.leave.view(facts.state);
-  if (facts.state.leave && !facts.state.left())
-    out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state),
-                         out.leave->detail});
-  tell_seat(now, facts, parts.members, out);
-  const verdict::DatabaseCopy* kept = kept_copy(facts.view);
-  if (facts.config.runs_patroni && kept != nullptr && !facts.view.patroni_initialized() &&
-      facts.view.list_is_current(now)) {
-    const bool own = kept->node == facts.self();
-    out.doing.push_back(
-        {"keeping database " + kept->system_id,
-         (own ? "this node" : facts.name_of(kept->node)) +
-             ", whose copy goes furthest, to lead it; PostgreSQL of the others starts after that"});
-  }
-  if (const std::string size = EtcdMaintenance::doing(facts); !size.empty()) {
-    out.doing.push_back(
-        {"etcd's database here has " + size, "the remover to compact and defragment it"});
-  }
-  if (auto setup = parts.database.setup().doing(facts))
-    out.doing.push_back(std::move(*setup));
-  parts.work.describe(out);
-  if (auto pause = parts.pause.doing())
-    out.doing.push_back(std::move(*pause));
-  tell_next_change(now, facts, parts.members, out);
-  tell_standings(out);
-  if (facts.view.list_is_current(now))
-    Departures::describe(now, facts, parts.database.failover().keys(), out);
-}
-
 void tell_counters(const Observation& facts, const Reconciler& members, NodeStatus& out) {
   for (const auto& [fault, count] : facts.listing.faults())
     out.counters["discovery_bad_answers." + std::string(discovery::to_text(fault))] = count;
@@ -260,7 +218,50 @@ void tell_counters(const Observation& facts, const Reconciler& members, NodeStat
 
 }  // namespace
 
-NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts) {
+void Agent::Impl::tell_doing(const Now& now, const Observation& facts, NodeStatus& out) const {
+  if (!facts.listing.last_fault().empty())
+    out.doing.push_back({"asking the Flux API again", facts.listing.last_fault()});
+  if (!facts.view.founded() || !facts.view.list_is_current(now)) {
+    for (const Activity& doing : bootstrap_.doing())
+      out.doing.push_back(doing);
+  } else if (const auto& wait = first_database_.wait()) {
+    out.doing.push_back({"getting a database", report::awaited(*wait)});
+  }
+  for (const Activity& doing : recovery_.doing(facts.state))
+    out.doing.push_back(doing);
+  for (const Activity& doing : etcd_.doing())
+    out.doing.push_back(doing);
+  out.leave = leave_.view(facts.state);
+  if (facts.state.leave && !facts.state.left())
+    out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state),
+                         out.leave->detail});
+  tell_seat(now, facts, members_, out);
+  const verdict::DatabaseCopy* kept = kept_copy(facts.view);
+  if (facts.config.runs_patroni && kept != nullptr && !facts.view.patroni_initialized() &&
+      facts.view.list_is_current(now)) {
+    const bool own = kept->node == facts.self();
+    out.doing.push_back(
+        {"keeping database " + kept->system_id,
+         (own ? "this node" : facts.name_of(kept->node)) +
+             ", whose copy goes furthest, to lead it; PostgreSQL of the others starts after that"});
+  }
+  if (const std::string size = EtcdMaintenance::doing(facts); !size.empty()) {
+    out.doing.push_back(
+        {"etcd's database here has " + size, "the remover to compact and defragment it"});
+  }
+  if (auto setup = database_.setup().doing(facts))
+    out.doing.push_back(std::move(*setup));
+  work_.describe(out);
+  if (auto pause = pause_.doing())
+    out.doing.push_back(std::move(*pause));
+  tell_next_change(now, facts, members_, out);
+  tell_standings(out);
+  if (facts.view.list_is_current(now))
+    Departures::describe(now, facts, database_.failover().keys(), out);
+}
+
+NodeStatus Agent::Impl::snapshot(const Now& now) const {
+  const Observation facts = observer_.observed(now);
   NodeStatus out;
   out.app = facts.config.app;
   out.version = facts.config.version;
@@ -276,7 +277,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
                   : facts.view.paused() || facts.view.patroni_paused() ? Evictions::kPaused
                                                                        : Evictions::kEnforced;
   out.history = facts.view.history();
-  out.ballot = parts.members.collector().view(now, facts);
+  out.ballot = members_.collector().view(now, facts);
   out.nodes.push_back(facts.self());
   for (const auto& [id, member] : facts.gossip.members()) {
     if (facts.alive(id))
@@ -295,21 +296,21 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.cluster = facts.view.has_list()          ? facts.view.list().header.cluster
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
-  out.slow_failover = report::words(parts.database.failover().obstacle(facts));
-  out.leader_key = parts.judge.view().leader();
+  out.slow_failover = report::words(database_.failover().obstacle(facts));
+  out.leader_key = view_.leader();
   out.replaced = facts.view.replaced();
   out.failures_survivable =
       out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
-  out.commits = commits(now, parts.database.cluster(), facts);
-  out.system_id = parts.observer.database();
+  out.commits = commits(now, database_.cluster(), facts);
+  out.system_id = observer_.database();
   out.own_etcd_answers = facts.view.own_answers(now);
-  tell_doing(now, facts, parts, out);
-  tell_counters(facts, parts.members, out);
-  tell_problems(now, facts, parts, out);
-  describe_vitals(parts.judge.view(), out);
-  parts.judge.describe(out);
-  parts.upgrade.describe(now, facts, parts.database.cluster(), out);
-  parts.upkeep.describe(now, out);
+  tell_doing(now, facts, out);
+  tell_counters(facts, members_, out);
+  tell_problems(now, facts, out);
+  describe_vitals(view_, out);
+  judge_.describe(out);
+  upgrade_.describe(now, facts, database_.cluster(), out);
+  upkeep_.describe(now, out);
   return out;
 }
 
