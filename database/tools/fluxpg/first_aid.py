@@ -8,7 +8,6 @@
 import contextlib
 import os
 import re
-import shutil
 import signal
 import struct
 import subprocess
@@ -22,7 +21,7 @@ import psutil
 from psycopg2.extensions import make_dsn
 
 from . import rewinding
-from .common import data_lock, majors
+from .common import data_lock, files, majors
 from .common.data_contents import Contents, contents_of
 from .common.errors import Failed
 from .common.host import become_postgres, end_postgres, postgres_in, running, send
@@ -63,10 +62,7 @@ def matching(data: Path, *patterns: str) -> list[Path]:
 
 def remove(path: Path) -> None:
     with if_possible():
-        if path.is_dir() and not path.is_symlink():
-            shutil.rmtree(path)
-        else:
-            path.unlink()
+        files.remove(path)
 
 
 def allow(path: Path, mode: int) -> None:

@@ -5,7 +5,7 @@ import pwd
 import shutil
 import signal
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 import psutil
@@ -49,6 +49,16 @@ def running(*names: str) -> list[psutil.Process]:
     return found
 
 
+def those(processes: Iterable[psutil.Process], test: Callable[[psutil.Process], object]) -> list[psutil.Process]:
+    """Leaves out each one that has ended, or that this user may not look at."""
+    found = []
+    for process in processes:
+        with contextlib.suppress(psutil.Error, OSError):
+            if test(process):
+                found.append(process)
+    return found
+
+
 def send(number: int, processes: list[psutil.Process]) -> None:
     for process in processes:
         with contextlib.suppress(psutil.NoSuchProcess):
@@ -57,12 +67,7 @@ def send(number: int, processes: list[psutil.Process]) -> None:
 
 def postgres_in(data: Path) -> list[psutil.Process]:
     """Not those of a trial restore. Only their own user may ask for their directory."""
-    found = []
-    for process in running("postgres"):
-        with contextlib.suppress(psutil.Error, OSError):
-            if data.samefile(process.cwd()):
-                found.append(process)
-    return found
+    return those(running("postgres"), lambda process: data.samefile(process.cwd()))
 
 
 def end_postgres(data: Path, patience: float = float("inf")) -> None:
@@ -77,14 +82,10 @@ def end_postgres(data: Path, patience: float = float("inf")) -> None:
 
 def end_restore_workers(folder: Path) -> None:
     """The workers of pgBackRest outlive it, and go on writing files by their paths. That would undo WAL which a later restore replays."""
-    while True:
-        workers = []
-        for process in running("pgbackrest"):
-            with contextlib.suppress(psutil.Error):
-                if any(f"{word}/".startswith(f"--pg1-path={folder}/") for word in process.cmdline()):
-                    workers.append(process)
-        if not workers:
-            return
+    def writes_there(process: psutil.Process) -> bool:
+        return any(f"{word}/".startswith(f"--pg1-path={folder}/") for word in process.cmdline())
+
+    while workers := those(running("pgbackrest"), writes_there):
         send(signal.SIGKILL, workers)
         wait_until(lambda: set(workers).isdisjoint(running("pgbackrest")), pause=0.05)  # one that waits for the disk ends only later
 

@@ -1,8 +1,6 @@
 """Carries over the settings of the database and of roles, and those of the server that change the results of queries."""
 import re
 
-import psycopg2
-
 from ..common.session import Session
 from .incomplete import Missing
 from .roles import Names, is_reserved
@@ -82,15 +80,11 @@ class Settings:
     def _set(self, target: Session, subject: str, name: str, value: str) -> bool:
         change = f"ALTER {subject} SET {target.identifier(name)}"
         text = target.literal(value)
-        try:
-            if name not in LEFT_OUT:
-                # Stored text is a literal, except for a list of names, which only set_config() reads.
-                target.rows(f"SELECT set_config('search_path', {text}, true); {change} FROM CURRENT" if name == "search_path"
-                            else f"{change} TO {text}")
-                return True
-        except psycopg2.DatabaseError:
-            if target.connection.closed:
-                raise
+        # Stored text is a literal, except for a list of names, which only set_config() reads.
+        statement = (f"SELECT set_config('search_path', {text}, true); {change} FROM CURRENT" if name == "search_path"
+                     else f"{change} TO {text}")
+        if name not in LEFT_OUT and not target.attempt(statement):
+            return True
         owner = subject.replace("ROLE", "the role").replace("DATABASE", "the database").replace(" IN ", " in ")
         self.notes.append(Missing(f"The setting {name} of {owner} is left out, because it does not work here."))
         return False

@@ -1,4 +1,6 @@
 """Tries a few of the source's rows in the scratch server, as the copy and the subscription will load them."""
+import contextlib
+
 import psycopg2
 
 from ..common import catalog, checks
@@ -21,12 +23,8 @@ UNREADABLE_OBJECTS = """SELECT oid::text FROM pg_largeobject_metadata WHERE curr
 
 def _load(pair: Pair, table: Table, is_checked: bool) -> psycopg2.Error | None:
     try:
-        with pair.target.transaction():
-            if is_checked:
-                rows.pipe(pair, table, f"true LIMIT {ROWS}")
-            else:
-                with checks.suspended(pair.target):
-                    rows.pipe(pair, table, f"true LIMIT {ROWS}")
+        with pair.target.transaction(), contextlib.nullcontext() if is_checked else checks.suspended(pair.target):
+            rows.pipe(pair, table, f"true LIMIT {ROWS}")
     except psycopg2.DatabaseError as error:
         if pair.origin.connection.closed or pair.target.connection.closed:
             raise

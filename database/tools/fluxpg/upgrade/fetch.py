@@ -26,9 +26,8 @@ def _names(address: str) -> list[str]:
 def _source(address: str, port: str) -> str:
     """A server with a user's own certificate shows that of the cluster only if it is asked by its name. Nodes can share an address."""
     config = cluster.patroni()
-    login = dict(config["postgresql"]["authentication"]["replication"])
+    login = cluster.login("replication")
     os.environ["PGPASSWORD"] = login.pop("password")
-    login["user"] = login.pop("username")
     login |= {"port": port, "sslcert": config["ctl"]["certfile"], "sslkey": config["ctl"]["keyfile"], "options": " ", **PATIENCE}
     for name in _names(address):
         source = str(psycopg2.extensions.make_dsn(host=name, **login))

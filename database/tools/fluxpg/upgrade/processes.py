@@ -39,23 +39,16 @@ def mark_children(folder: Path) -> None:
 
 
 def _marked(folder: Path) -> list[psutil.Process]:
-    found = []
-    for process in psutil.process_iter():
-        with contextlib.suppress(psutil.Error, OSError):
-            # A server's children overwrite their variables with their title.
-            works_there = process.name() == "postgres" and Path(process.cwd()).is_relative_to(folder)
-            if works_there or process.environ().get(MARK) == str(folder):
-                found.append(process)
-    return found
+    def is_marked(process: psutil.Process) -> bool:
+        # A server's children overwrite their variables with their title.
+        works_there = process.name() == "postgres" and Path(process.cwd()).is_relative_to(folder)
+        return works_there or process.environ().get(MARK) == str(folder)
+
+    return host.those(psutil.process_iter(), is_marked)
 
 
 def postmasters(processes: list[psutil.Process]) -> list[psutil.Process]:
-    found = []
-    for process in processes:
-        with contextlib.suppress(psutil.Error, IndexError):
-            if process.cmdline()[0].endswith("/bin/postgres"):
-                found.append(process)
-    return found
+    return host.those(processes, lambda process: any(program.endswith("/bin/postgres") for program in process.cmdline()[:1]))
 
 
 def end_marked(folder: Path) -> None:

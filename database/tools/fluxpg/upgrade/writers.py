@@ -3,10 +3,7 @@
 A function that is declared as immutable may still depend on the time zone or on the search path. A rebuild with other settings than
 the application's would store other keys, and its queries would miss rows.
 """
-import contextlib
 from typing import NamedTuple
-
-import psycopg2
 
 from ..common import pinning, session_settings
 from ..common.session import Session
@@ -36,9 +33,7 @@ class Writers:
         self.session = session
         self.usual_settings = session_settings.of_owner(session)
         self.usual_path = pinning.path_of_owner(session)
-        self.functions: pinning.Functions | None = None
-        with contextlib.suppress(psycopg2.DataError, UnicodeError):  # in SQL_ASCII, a function may be no text
-            self.functions = pinning.Functions(session)
+        self.functions = pinning.readable_functions(session)
         self.usual_pins = self._pins(self.usual_path, None)
         self._logins: dict[int, tuple[dict[str, str], str]] = {}
 
