@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from fluxpg import database_aside, rewinding
-from fluxpg.common import data_lock
+from fluxpg.common import data_lock, files
 from fluxpg.common.data_contents import Contents, contents_of
 from fluxpg.common.errors import Failed
 from fluxpg.contract import PRIMARY_MOVES, SET_ASIDE, UNFINISHED
@@ -182,11 +182,7 @@ def finish_clone(target: str, path: str) -> None:
 def mark_finished(path: str) -> None:
     """If `.new` came back after a power failure, Patroni would delete a database that has confirmed commits."""
     shutil.rmtree(os.path.join(path, UNFINISHED))
-    directory = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(directory)
-    finally:
-        os.close(directory)
+    files.sync(Path(path))
 
 
 def primary_lacks_wal(login: dict[str, Any], position: int) -> bool:

@@ -11,6 +11,7 @@ import time
 from typing import Any, Callable, Iterator
 
 import psutil
+from fluxpg.common.host import wait_until
 from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET, UPGRADE_STOP
 
 from . import server_messages
@@ -104,12 +105,7 @@ def _end_idle_stop(postmaster: psutil.Process) -> None:
 
 def postmaster_ends(data_dir: str) -> bool:
     """Waits a second at most. The postmaster ends only after its connected standbys have confirmed all WAL."""
-    end = time.monotonic() + 1
-    while os.path.exists(os.path.join(data_dir, "postmaster.pid")):
-        if time.monotonic() > end:
-            return False
-        time.sleep(0.01)
-    return True
+    return wait_until(lambda: not os.path.exists(os.path.join(data_dir, "postmaster.pid")), 1)
 
 
 def try_briefly(write: Callable[[], object]) -> None:

@@ -1,9 +1,9 @@
 """A standby's WAL receiver during an election. While it may run, the standby's position can grow, so its vote would prove nothing."""
 import contextlib
-import time
 from typing import Any, Callable
 
 import psutil
+from fluxpg.common.host import wait_until
 from patroni import psycopg
 from patroni.exceptions import PostgresConnectionException
 
@@ -32,9 +32,7 @@ def stop(postgresql: Any) -> None:
 
 
 def wait_until_detached(postgresql: Any, query: Query) -> None:
-    end = time.monotonic() + 0.5
-    while postgresql.role == "replica" and may_receive(query) and time.monotonic() < end:
-        time.sleep(0.02)
+    wait_until(lambda: postgresql.role != "replica" or not may_receive(query), 0.5, pause=0.02)
 
 
 def complete_vote(status: dict[str, Any], postgresql: Any, query: Query) -> None:

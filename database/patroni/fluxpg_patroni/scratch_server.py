@@ -1,6 +1,5 @@
 """Asks an empty PostgreSQL whether it accepts some settings. No client can reach that server, so none can sway its answer."""
 import contextlib
-import fcntl
 import os
 import re
 import shutil
@@ -12,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import psycopg2
-from fluxpg.common import child, private_server
+from fluxpg.common import child, private_server, temporary
 
 from . import programs
 from .setting_files import Settings, read
@@ -33,10 +32,7 @@ class NoAnswer(Exception):
 
 
 def remove_abandoned() -> None:
-    for folder in Path(tempfile.gettempdir()).glob(PREFIX + "*"):
-        with contextlib.suppress(OSError), open(folder / "in-use", "a") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            shutil.rmtree(folder)
+    temporary.remove_abandoned(Path(tempfile.gettempdir()), PREFIX)
 
 
 def _reason(said: str) -> str:
@@ -142,8 +138,7 @@ class ScratchServer:
 
 @contextlib.contextmanager
 def created(postgresql: Any, is_cancelled: Callable[[], bool]) -> Iterator[ScratchServer]:
-    with tempfile.TemporaryDirectory(prefix=PREFIX, ignore_cleanup_errors=True) as folder, open(Path(folder, "in-use"), "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        server = ScratchServer(postgresql, Path(folder), is_cancelled)
+    with temporary.folder(prefix=PREFIX) as folder:
+        server = ScratchServer(postgresql, folder, is_cancelled)
         server.create()
         yield server

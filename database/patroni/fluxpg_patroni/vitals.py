@@ -7,6 +7,9 @@ import struct
 import threading
 import time
 from collections.abc import Callable
+from pathlib import Path
+
+from fluxpg.common import files
 
 DISK_ERRORS = (errno.EROFS, errno.EIO, errno.EUCLEAN, errno.ESTALE, errno.ENOTCONN)
 SSL_REQUEST = struct.pack("!II", 8, 80877103)
@@ -42,11 +45,7 @@ class Check:
 def write_through(directory: str) -> str:
     try:
         os.utime(directory)
-        descriptor = os.open(directory, os.O_RDONLY)
-        try:
-            os.fsync(descriptor)
-        finally:
-            os.close(descriptor)
+        files.sync(Path(directory))
     except OSError as error:
         if error.errno in DISK_ERRORS:
             return f"cannot be written: {error.strerror}"

@@ -14,19 +14,19 @@ from .host import end_restore_workers
 PREFIX = "restore-fluxpg-"
 
 
-def remove_abandoned(parent: Path) -> None:
+def remove_abandoned(parent: Path, prefix: str = PREFIX) -> None:
     """A run that lives holds a lock in its folder."""
-    for found in parent.glob(PREFIX + "*"):
+    for found in parent.glob(prefix + "*"):
         with contextlib.suppress(OSError), open(found / "in-use", "a") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             end_restore_workers(found)
             shutil.rmtree(found)
 
 
-def _make(parent: Path) -> tuple[Path, TextIO]:
+def _make(parent: Path, prefix: str) -> tuple[Path, TextIO]:
     """Another run may take the folder for abandoned before it is locked."""
     while True:
-        made = Path(tempfile.mkdtemp(prefix=PREFIX, dir=parent))
+        made = Path(tempfile.mkdtemp(prefix=prefix, dir=parent))
         with contextlib.suppress(FileNotFoundError):
             lock = open(made / "in-use", "a")
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -36,11 +36,11 @@ def _make(parent: Path) -> tuple[Path, TextIO]:
 
 
 @contextlib.contextmanager
-def folder(parent: Path | None = None) -> Iterator[Path]:
+def folder(parent: Path | None = None, prefix: str = PREFIX) -> Iterator[Path]:
     """By default it is in /tmp."""
     parent = parent or Path(tempfile.gettempdir())
-    remove_abandoned(parent)
-    made, lock = _make(parent)
+    remove_abandoned(parent, prefix)
+    made, lock = _make(parent, prefix)
     try:
         with lock:
             yield made
