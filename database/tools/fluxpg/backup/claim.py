@@ -93,16 +93,12 @@ def time_left(watch: Watch) -> float:
     return (GONE_AFTER_LIFE if watch.seen else GONE) - watch.silence
 
 
-def is_silent_long_enough(watch: Watch) -> bool:
-    return time_left(watch) <= 0
-
-
 def may_take(watch: Watch, lacks_commits: Callable[[], bool]) -> bool:
     """A forgotten drill must not become what RESTORE=latest means when the real cluster is lost.
 
     So a cluster that has run beside the writer must have all of its commits. Finding that out is costly, and comes last.
     """
-    if not is_silent_long_enough(watch):
+    if time_left(watch) > 0:
         return False
     return not watch.seen or not lacks_commits()
 

@@ -92,8 +92,7 @@ def take_over(own: Settings) -> None:
     _require_primary(own)
     watch = Watch()
     if not writer.is_owner(writer.read_claim()):
-        if why := ownership.obstacle(own):
-            raise Failed(f"this cluster cannot take the repository over: {why}")
+        ownership.require_own_timelines(own)
         print(f"Making sure that the repository's writer is gone. That takes {claim.GONE} s.", flush=True)
     while not writer.is_owner(writer.read_claim()):
         if (watch := writer.look(watch)).seen:

@@ -74,10 +74,6 @@ def named(typed: str, tables: list[Table]) -> list[Table]:
     return []
 
 
-def _tables(server: Server, database: str) -> list[Table]:
-    return [Table(*row) for row in server.values(TABLES, database)]
-
-
 def _choose_database(own: Settings, request: Request, databases: list[str], tables_of: Callable[[str], list[Table]]) -> str:
     names = [name for name in databases if name != "template1"]
     if request.database:
@@ -272,7 +268,8 @@ def extract(own: Settings, conf: str, request: Request) -> None:
         if outcome.missing:
             raise Failed(f"later writes are missing: {outcome.missing}. The repository reaches {outcome.end}. Choose that time")
         with recovery.opened() as server:
-            choice = choose(own, request, list(server.databases().values()), lambda name: _tables(server, name))
+            choice = choose(own, request, list(server.databases().values()),
+                            lambda name: [Table(*row) for row in server.values(TABLES, name)])
             refused = write(server, source.inventory.major, request, choice, progress, recovery.beat)
     if outcome.passed_over:
         progress.say(f"An older backup was used, because {outcome.passed_over}.")

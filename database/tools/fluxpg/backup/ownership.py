@@ -15,24 +15,23 @@ from .settings import SOURCE, WAL, Settings
 
 WHILE_WAITING = 5  # seconds between two looks
 WITHOUT_POSTGRES = 120  # seconds for which the claim is renewed while PostgreSQL restarts
+CANNOT_TAKE = "this cluster cannot take the repository over"
 
 
-def obstacle(own: Settings) -> str:
+def require_own_timelines(own: Settings) -> None:
     """Two clusters that have begun a timeline of the same number cannot share a repository: their files have the same names."""
     current, inventory = postgres.current_segment(own), repository.read(pgbackrest.own_stanza())
     if not current:
-        return "this node is no longer the primary"
+        raise Failed(f"{CANNOT_TAKE}: this node is no longer the primary")
     history = WAL / history_name(current.timeline)
     for timeline, fork in parse_history(current.timeline, history.read_text() if history.exists() else "").items():
         if inventory.forks.get(timeline, fork)[:2] != fork[:2]:
-            return f"the other cluster has used timeline {timeline}, too. Restore again, or set another BACKUP_PATH"
-    return ""
+            raise Failed(f"{CANNOT_TAKE}: the other cluster has used timeline {timeline}, too. Restore again, or set another BACKUP_PATH")
 
 
 def take(own: Settings, watch: Watch, may_return: bool) -> bool:
     """The claim counts if a later look still finds it, because another cluster may write one at the same time."""
-    if why := obstacle(own):
-        raise Failed(f"this cluster cannot take the repository over: {why}")
+    require_own_timelines(own)
     current = postgres.current_segment(own)
     if not current or writer.look(watch).sign != watch.sign:
         return False

@@ -48,10 +48,11 @@ def push(file: Path) -> int:
         return 1
     if role == Role.COPY:
         return 0
-    if role == Role.WRITES:
-        _prepare(stanza)
-    code = wal_queue.push(stanza, file, holds=role != Role.WRITES)
-    if code == 0 and role == Role.WRITES and drops.wait_to_be_sent():
+    if role != Role.WRITES:
+        return 1  # the file waits, as if the repository were away
+    _prepare(stanza)
+    code = wal_queue.push(stanza, file)
+    if code == 0 and drops.wait_to_be_sent():
         with contextlib.suppress(Failed, OSError), _limited():
             drops.send()
     return code

@@ -48,7 +48,3 @@ def dump(programs: Path, segment: Segment, compressed: bytes) -> str:
     with tempfile.TemporaryDirectory() as scratch:
         Path(scratch, str(segment)).write_bytes(content.raw)
         return WalFiles(Path(scratch), programs / "pg_waldump").dump(segment, "--rmgr=XLOG", "--rmgr=Transaction")
-
-
-def read(programs: Path, segment: Segment, compressed: bytes) -> Records:
-    return parse(dump(programs, segment, compressed), segment.timeline)

@@ -308,7 +308,7 @@ def _get(stanza: Stanza, path: str) -> bytes:
 def _records(major: int, stanza: Stanza, segment: Segment, path: str) -> records.Records:
     if major not in majors.carried():  # nothing of it is restored here, but its backups are listed
         return records.Records({}, {})
-    return records.read(majors.programs(major), segment, _get(stanza, path))
+    return records.parse(records.dump(majors.programs(major), segment, _get(stanza, path)), segment.timeline)
 
 
 def _ends_of_timeline(major: int, stanza: Stanza, files: dict[Segment, str], timeline: int) -> list[records.Records]:

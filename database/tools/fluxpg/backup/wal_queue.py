@@ -38,10 +38,8 @@ def make_room(wal: Path) -> None:
             _mark(wal, name, "ready").rename(_mark(wal, name, "done"))
 
 
-def push(stanza: pgbackrest.Stanza, file: Path, holds: bool = False) -> int:
-    """Returns 0 if PostgreSQL may delete the file. With `holds` it waits, as if the repository were away."""
-    if holds:
-        return 1
+def push(stanza: pgbackrest.Stanza, file: Path) -> int:
+    """Returns 0 if PostgreSQL may delete the file."""
     # Not a pipe, because pgBackRest leaves a process behind that would hold it open. Not on the disk, which may be full.
     with open(os.memfd_create("output"), "w+", errors="replace") as output:
         code = subprocess.run([*stanza.command(), "archive-push", f"--pg1-path={DATA}", str(file)], stdout=output, stderr=output).returncode

@@ -149,9 +149,6 @@ class Unfinished:
         os.fsync(self.file.fileno())
         self.unsynced = 0
 
-    def close(self) -> None:
-        self.file.close()
-
     def keep_as(self, time: int, note: Note) -> None:
         """The note comes first, so that fluxpgd never sees the dump without it."""
         assert self.is_stored and not note.is_damaged

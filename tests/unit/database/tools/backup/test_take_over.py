@@ -21,7 +21,7 @@ def take_over(monkeypatch):
 
     monkeypatch.setattr(commands, "_require_primary", lambda _: None)
     monkeypatch.setattr(commands, "activate", lambda _: None)
-    monkeypatch.setattr(commands.ownership, "obstacle", lambda _: "")
+    monkeypatch.setattr(commands.ownership, "require_own_timelines", lambda _: None)
     monkeypatch.setattr(commands.ownership, "WHILE_WAITING", 0)
     monkeypatch.setattr(commands.writer, "is_owner", lambda claim: claim.cluster == "own")
     monkeypatch.setattr(commands.writer, "role", lambda: Role.WRITES)
