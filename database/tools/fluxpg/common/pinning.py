@@ -10,7 +10,7 @@ from . import catalog, session_settings
 from .session import Session
 from .text import quoted
 
-Pins = dict[int, tuple[str, str]]
+Pins = dict[int, tuple[str, str]]  # by the function's number: its name, and the search path that it gets
 
 FUNCTIONS = f"""
 SELECT p.oid, p.oid::regprocedure::text, nspname::text, prosrc FROM {catalog.ROUTINES}
@@ -105,11 +105,6 @@ class Functions:
         return found
 
 
-def needed(source: Session, search_path: str) -> dict[int, tuple[str, str]]:
-    """By the function's number: its name, and the search path that it gets."""
-    return Functions(source).pins(search_path)
-
-
 def readable_functions(session: Session) -> Functions | None:
     """In SQL_ASCII, a function may be no text."""
     with contextlib.suppress(psycopg2.DataError, UnicodeError), session.transaction():
@@ -122,17 +117,21 @@ def path_of_owner(session: Session) -> str:
 
 
 def of_database(session: Session) -> Pins:
-    """What `needed` gives for the search path of the database's owner."""
+    """For the search path of the database's owner."""
     functions = readable_functions(session)
     return functions.pins(path_of_owner(session)) if functions else {}
+
+
+def pin(session: Session, pins: Iterable[tuple[str, str]]) -> None:
+    for function, path in pins:
+        session.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
 
 
 @contextlib.contextmanager
 def temporarily(session: Session) -> Iterator[None]:
     """If the block fails, the caller must drop the database."""
     pins = of_database(session).values()
-    for function, path in pins:
-        session.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
+    pin(session, pins)
     yield
     for function, _ in pins:
         session.rows(f"ALTER ROUTINE {function} RESET search_path")

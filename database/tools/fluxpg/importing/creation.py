@@ -21,7 +21,7 @@ from ..contract import CREATION_REPORT
 from . import failed_attempts, following, importing, leftovers, record
 from .arguments import InitdbOptions, initdb_options, source_address
 from .errors import first_error
-from .node import Node, conninfo
+from .node import Node, conninfo, open_source
 from .server import Server
 
 PR_SET_PDEATHSIG = 1
@@ -50,9 +50,12 @@ def keep_locale_settings(data: Path) -> None:
 
 
 def undo_earlier_attempts(node: Node) -> None:
-    """While no attempt runs, a slot would keep the source's WAL for nothing."""
-    with contextlib.suppress(Failed):
-        leftovers.Journal(node.app).try_to_undo(source_address(node.variables["import_from"]))
+    """While no attempt runs, a slot would keep the source's WAL for nothing. A source that has nothing of ours is left alone."""
+    with contextlib.suppress(Failed, psycopg2.Error):
+        journal, address = leftovers.Journal(node.app), source_address(node.variables["import_from"])
+        if address.place in journal.entries().values():
+            with open_source(address) as origin:
+                journal.undo(origin, address)
 
 
 def import_database(server: Server, node: Node, options: InitdbOptions, reporter: Reporter) -> None:

@@ -1,5 +1,6 @@
 """One attempt to import the source into the private server."""
 import contextlib
+import secrets
 import shutil
 import tempfile
 from collections.abc import Callable
@@ -116,7 +117,7 @@ def _copy_once(server: Server, origin: Session, found: source.Source, request: R
 
 def _copy_with_slot(server: Server, origin: Session, found: source.Source, request: Request, tell: Tell) -> record.Record:
     tell("the slot waits for the transactions that run in the source")
-    slot, journal = publisher.new_name(publisher.prefix(origin, request.app)), leftovers.Journal(request.app)
+    slot, journal = publisher.prefix(origin, request.app) + secrets.token_hex(4), leftovers.Journal(request.app)
     journal.add(slot, request.address)
     try:
         moment = origin.value(catalog.NOW)
@@ -157,16 +158,15 @@ def _copy(server: Server, origin: Session, found: source.Source, request: Reques
     roles, settings = Roles(origin, found.owner, request.user, notes, request.address.password), Settings(origin, notes)
     database, checked = _create_database(server, roles, found, request), ""
     baseline: dict[str, Any] = {}
-    pins = pinning.needed(origin, settings.search_path())
+    pins = pinning.Functions(origin).pins(settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]
     with server.session(database, roles.bootstrap) as target:
         transfer = Transfer(server, origin, target, request.address, roles,
                             lambda size: tell(f"{megabytes(size)} of about {megabytes(found.size)}"))
-        transfer.before_rows(pins)
-        if not is_rehearsal:
-            transfer.rows()
-            lookups.create(target, origin.column(catalog.KEYLESS) if request.follows else [])
-        transfer.after_rows()
+        with transfer.definitions(pins) as loader:
+            if not is_rehearsal:
+                loader.rows(origin, target)
+                lookups.create(target, origin.column(catalog.KEYLESS) if request.follows else [])
         publisher.remove(target, publisher.PREFIX)
         if not origin.value("SELECT to_regnamespace('public')"):
             target.rows("DROP SCHEMA IF EXISTS public")

@@ -6,15 +6,12 @@ them although its variables are others.
 import contextlib
 import json
 
-import psycopg2
-
 from ..common import cluster
 from ..common.errors import Failed
 from ..common.session import Session
 from ..common.text import some
 from . import publisher, read_only
 from .arguments import Address
-from .node import open_source
 
 
 def remove(origin: Session, start: str, ends_senders: bool = True) -> list[str]:
@@ -65,10 +62,3 @@ class Journal:
         if others != entries:
             self._write(others)
         return others
-
-    def try_to_undo(self, address: Address) -> None:
-        """Leaves the source alone unless it has something of ours."""
-        with contextlib.suppress(Failed, psycopg2.Error):
-            if address.place in self.entries().values():
-                with open_source(address) as origin:
-                    self.undo(origin, address)

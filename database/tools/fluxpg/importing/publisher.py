@@ -1,7 +1,6 @@
 """What following makes in the source: one publication and one slot, of the same name."""
 import contextlib
 import hashlib
-import secrets
 import time
 
 import psycopg2
@@ -109,10 +108,6 @@ def require_replication(address: Address) -> None:
     except psycopg2.Error as error:
         raise Failed(f"the source refuses a connection for replication ({first_error(str(error))}): allow it, and use the direct "
                      "address of PostgreSQL") from None
-
-
-def new_name(own: str) -> str:
-    return own + secrets.token_hex(4)
 
 
 def begin(source: Session, address: Address, name: str) -> None:

@@ -48,11 +48,11 @@ def _note(origin: Session, publication: str, note: dict[str, Any]) -> None:
     origin.rows(f"COMMENT ON PUBLICATION {origin.identifier(publication)} IS %s", text)
 
 
-def undo(origin: Session, publication: str) -> bool:
-    """Returns whether there was something to undo. It can be interrupted and repeated."""
+def undo(origin: Session, publication: str) -> None:
+    """It can be interrupted and repeated."""
     note = _noted(origin, publication)
     if "before" not in note:
-        return False
+        return
     if is_on(origin):  # otherwise an operator has undone it, and the application must not be disturbed again
         with origin.transaction():
             origin.rows(_change(origin, note["before"]))
@@ -61,7 +61,6 @@ def undo(origin: Session, publication: str) -> bool:
     if moment := note.get("ends_clients_until"):  # a session keeps the setting with which it began
         clients.end(origin, f"coalesce(backend_start < {origin.literal(moment)}, true)")
     _note(origin, publication, {})
-    return True
 
 
 @contextlib.contextmanager

@@ -83,14 +83,11 @@ def dump(programs: Path, archive: Path, session: Session, options: list[str], en
          environment=environment)
 
 
-def listing(programs: Path, archive: Path, *options: str) -> bytes:
-    return _run(programs, "pg_restore", "--list", *options, str(archive))
-
-
 def read(programs: Path, archive: Path) -> list[Entry]:
     """Bytes that are not UTF-8 are kept as surrogates."""
     script = _run(programs, "pg_restore", "--verbose", "--file=-", *LEFT_OUT, str(archive))
-    entries = parse(script.decode(errors="surrogateescape"), listing(programs, archive).decode(errors="replace"))
+    listing = _run(programs, "pg_restore", "--list", str(archive))
+    entries = parse(script.decode(errors="surrogateescape"), listing.decode(errors="replace"))
     return [entry for entry in entries if entry.is_definition]
 
 

@@ -66,15 +66,14 @@ class SchemaWatch:
                 if lookups.PREFIX not in entry.name]
         work = Redefinition(target, self.theirs, ours, set(changed), schema.encoding(origin), self.imported.renamed)
         roles = Roles(origin, source.examine(origin).owner, self.node.user, notes, self.address.password, self.imported.renamed)
-        owners, pins = origin.pairs(SCHEMAS), pinning.needed(origin, Settings(origin, []).search_path())
+        owners, pins = origin.pairs(SCHEMAS), pinning.Functions(origin).pins(Settings(origin, []).search_path())
         with target.transaction():
             work.drop(owners)
             before, after = work.parts()
             with roles.as_in_source(target, json.loads(self.had[MEMBERSHIPS])):
                 work.make_schemas(owners)
                 work.make(before, pins)
-                for name, path in pins.values():  # also one that is older than its first use
-                    target.rows(f"ALTER ROUTINE {name} SET search_path = {path}")
+                pinning.pin(target, pins.values())  # also one that is older than its first use
                 yield
                 made = {entry.address[1] for entry in before if entry.kind == "TABLE"}
                 lookups.create(target, [name for name, oid in origin.rows(catalog.KEYLESS) if oid in made])

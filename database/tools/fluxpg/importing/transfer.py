@@ -1,7 +1,8 @@
 """Copies the source's objects and rows into the private server, and watches the disk meanwhile."""
+import contextlib
 import shutil
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from ..common import owners, partitions, session_settings
 from ..common.errors import Failed
@@ -38,17 +39,13 @@ class Transfer:
                              lambda: roles.lent_power(target))
         self.size, self.measure_at, self.tell_at = 0, 0.0, 0.0
 
-    def before_rows(self, pins: dict[int, tuple[str, str]]) -> None:
-        """`pins` are functions that get a search path as soon as they exist."""
+    @contextlib.contextmanager
+    def definitions(self, pins: dict[int, tuple[str, str]]) -> Iterator[Loader]:
+        """The block loads the rows. Materialized views are computed later, when the database has its settings."""
         self.tell(0)
         schema.dump(self.server.programs, self.loader.archive, self.origin, self.options, self.loader.source.environment)
         _require_none(self.loader.before_rows(self.target, pins))
-
-    def rows(self) -> None:
-        self.loader.rows(self.origin, self.target)
-
-    def after_rows(self) -> None:
-        """Materialized views are computed later, when the database has its settings."""
+        yield self.loader
         _require_none(self.loader.after_rows())
 
     def _watch(self) -> None:

@@ -34,13 +34,11 @@ def _rebuild(session: Session, database: str, index: indexes.Index, writers: Wri
     """If the writers have different settings, the rehearsal has found that all give the same entries."""
     writer = writers.of(index)[0]
     own_pins = {oid: pin for oid, pin in writer.pins.items() if pin != writers.usual_pins[oid]}
-    for function, path in own_pins.values():
-        session.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
+    pinning.pin(session, own_pins.values())
     session.configure(writer.settings)
     session.rows("DISCARD PLANS")  # PL/pgSQL keeps the constants that it has read with the previous settings
     _require(session, f"REINDEX INDEX {index.name}", database, "drop the index, and create it again after the upgrade")
-    for function, path in (writers.usual_pins[oid] for oid in own_pins):
-        session.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
+    pinning.pin(session, (writers.usual_pins[oid] for oid in own_pins))
 
 
 def finish(server: Server, major: int, before: Before) -> None:
