@@ -2,7 +2,7 @@ set(core core/client_state.cpp core/dispatcher.cpp core/lease.cpp core/lock_hold
          core/session.cpp core/standby.cpp core/statement.cpp core/tokens.cpp core/unit.cpp core/wire.cpp)
 if(PG_MAJOR)  # for the image
   add_executable(fluxpg-router main.cpp socket.cpp ${core})
-  set_target_properties(fluxpg-router PROPERTIES CXX_STANDARD 20 UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+  set_target_properties(fluxpg-router PROPERTIES CXX_STANDARD 23 UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   target_include_directories(fluxpg-router PRIVATE ../..)
   target_compile_definitions(fluxpg-router PRIVATE _GLIBCXX_ASSERTIONS)
   install(TARGETS fluxpg-router DESTINATION /usr/local/bin ${image})

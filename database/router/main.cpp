@@ -133,11 +133,11 @@ class Router {
   }
 
   void accept_sessions(Socket& listener, Purpose purpose) {
-    while (const auto descriptor = listener.accept()) {
+    while (Descriptor descriptor = listener.accept()) {
       ++last_id_;
       Connection& connection =
           connections_.try_emplace(last_id_, node_, purpose, epoll_, last_id_).first->second;
-      connection.sockets[kPool].adopt(*descriptor);
+      connection.sockets[kPool].adopt(std::move(descriptor));
     }
   }
 
@@ -198,8 +198,8 @@ class Router {
   }
 
   void serve_console() {
-    while (const auto descriptor = own_[kConsoleListener].accept())
-      askers_.emplace_back(epoll_, kConsole).adopt(*descriptor);
+    while (Descriptor descriptor = own_[kConsoleListener].accept())
+      askers_.emplace_back(epoll_, kConsole).adopt(std::move(descriptor));
     askers_.remove_if([this](Socket& asker) { return serve_asker(asker); });
     while (askers_.size() > kMostAskers)
       askers_.pop_front();

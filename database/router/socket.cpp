@@ -34,28 +34,27 @@ void watch(int epoll, int operation, int descriptor, std::uint64_t tag, bool for
 
 }  // namespace
 
-void Socket::adopt(int descriptor) {
-  assert(descriptor_ < 0 && descriptor >= 0);
-  descriptor_ = descriptor;
+void Socket::adopt(Descriptor descriptor) {
+  assert(!descriptor_ && descriptor);
+  descriptor_ = std::move(descriptor);
   is_writable_ = true;
-  watch(epoll_, EPOLL_CTL_ADD, descriptor_, tag_, false);
+  watch(epoll_, EPOLL_CTL_ADD, descriptor_.get(), tag_, false);
 }
 
 bool Socket::listen(const std::string& path) {
   const sockaddr_un address = address_of(path);
-  const int made = ::socket(AF_UNIX, SOCK_STREAM | kFlags, 0);
+  Descriptor made(::socket(AF_UNIX, SOCK_STREAM | kFlags, 0));
   ::unlink(path.c_str());
-  if (::bind(made, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0)
+  if (::bind(made.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0)
     return false;
-  if (::listen(made, SOMAXCONN) != 0)
+  if (::listen(made.get(), SOMAXCONN) != 0)
     return false;
-  adopt(made);
+  adopt(std::move(made));
   return true;
 }
 
-std::optional<int> Socket::accept() {
-  const int accepted = ::accept4(descriptor_, nullptr, nullptr, kFlags);
-  return accepted >= 0 ? std::optional(accepted) : std::nullopt;
+Descriptor Socket::accept() {
+  return Descriptor(::accept4(descriptor_.get(), nullptr, nullptr, kFlags));
 }
 
 bool Socket::follow(const Link& link, const std::string& path) {
@@ -66,21 +65,18 @@ bool Socket::follow(const Link& link, const std::string& path) {
   if (!link.is_open())
     return true;
   const sockaddr_un address = address_of(path);
-  const int made = ::socket(AF_UNIX, SOCK_STREAM | kFlags, 0);
-  if (made < 0)
+  Descriptor made(::socket(AF_UNIX, SOCK_STREAM | kFlags, 0));
+  if (!made)
     return false;
   // A Unix socket connects at once, or not at all.
-  if (::connect(made, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) {
-    ::close(made);
+  if (::connect(made.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0)
     return false;
-  }
-  adopt(made);
+  adopt(std::move(made));
   return true;
 }
 
 void Socket::close() {
-  if (descriptor_ >= 0)
-    ::close(std::exchange(descriptor_, -1));
+  descriptor_ = Descriptor();
   is_readable_ = false;
   is_writable_ = false;
   has_hung_up_ = false;
@@ -88,7 +84,7 @@ void Socket::close() {
 }
 
 void Socket::take_events(std::uint32_t events) {
-  if (descriptor_ < 0)
+  if (!descriptor_)
     return;
   if ((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0)
     has_hung_up_ = true;
@@ -102,7 +98,7 @@ std::optional<Bytes> Socket::receive() {
   static char buffer[Session::kChunk];
   if (!is_readable_)
     return Bytes();
-  const ssize_t size = ::recv(descriptor_, buffer, sizeof(buffer), 0);
+  const ssize_t size = ::recv(descriptor_.get(), buffer, sizeof(buffer), 0);
   if (size == 0 || (size < 0 && errno != EAGAIN))
     return std::nullopt;
   // After a short read, only the end of the connection can be left without a new event.
@@ -113,7 +109,7 @@ std::optional<Bytes> Socket::receive() {
 bool Socket::send(std::string& bytes) {
   if (bytes.empty() || !is_writable_)
     return false;
-  const ssize_t size = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  const ssize_t size = ::send(descriptor_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
   std::size_t gone = 0;
   if (size >= 0)
     gone = static_cast<std::size_t>(size);
@@ -123,7 +119,7 @@ bool Socket::send(std::string& bytes) {
   is_writable_ = bytes.empty();
   if (!is_writable_ || awaits_room_) {
     awaits_room_ = !is_writable_;
-    watch(epoll_, EPOLL_CTL_MOD, descriptor_, tag_, awaits_room_);
+    watch(epoll_, EPOLL_CTL_MOD, descriptor_.get(), tag_, awaits_room_);
   }
   return gone > 0;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "base/descriptor.hpp"
 #include "database/router/core/wire.hpp"
 
 namespace fluxpg::router {
@@ -13,17 +14,13 @@ class Socket {
  public:
   // Events come with `tag`, and only when something changes.
   Socket(int epoll, std::uint64_t tag) : epoll_(epoll), tag_(tag) {}
-  Socket(const Socket&) = delete;
-  Socket& operator=(const Socket&) = delete;
-  ~Socket() { close(); }
 
-  void adopt(int descriptor);
+  void adopt(Descriptor descriptor);
   bool listen(const std::string& path);
-  // nullopt: nobody waits.
-  std::optional<int> accept();
+  // Empty: nobody waits.
+  Descriptor accept();
   // Connects or closes as the link says. False if that has failed.
   bool follow(const Link& link, const std::string& path);
-  void close();
 
   void take_events(std::uint32_t events);
   bool has_hung_up() const { return has_hung_up_; }
@@ -34,9 +31,11 @@ class Socket {
   bool send(std::string& bytes);
 
  private:
+  void close();
+
   int epoll_;
   std::uint64_t tag_;
-  int descriptor_ = -1;
+  Descriptor descriptor_;
   std::uint64_t link_ = 0;  // the number of the link that it follows
   bool is_readable_ = false;
   bool is_writable_ = false;

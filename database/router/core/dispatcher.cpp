@@ -30,6 +30,8 @@ constexpr int kRestsForEachTry = 100;
 constexpr Duration kLongestRest = minutes(1);
 constexpr Duration kTooCostlyFor = seconds(10);
 constexpr Duration kStartsNoLeaseFor = minutes(10);
+// TCP, TLS and the password.
+constexpr std::uint64_t kTripsOfNewSession = 5;
 
 bool is_login_of_daemon(const Message& handover) {
   for (Reader entries(PoolHandover(handover).entries); !entries.rest().empty();) {
@@ -119,7 +121,7 @@ Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
   const Bytes why = why_not_client(now.boot, unit, messages);
   if (awaits_verdict(unit, why)) {
     if (held_until_ == kNever)
-      counter_.count(now.boot, why, "(move)");
+      count_trips(now.boot, why, "(move)");
     return hold(now.boot, kPrimaryAnswersWithin, why);
   }
   if (!why.empty())
@@ -173,6 +175,26 @@ void Dispatcher::change_client(const Message& handover) {
   standby.before_next_client(PoolHandover(handover).kind == HANDOVER_LOGIN);
 }
 
+// Beside the primary, nothing crosses the network.
+void Dispatcher::count_trips(TimePoint now, Bytes why, Bytes statement, std::uint64_t trips) {
+  if (!node_.lease.is_beside_standby())
+    return;
+  if (why.empty())
+    node_.trips.count_local();
+  else
+    node_.trips.count_to_primary(now, {why, database, statement}, trips);
+}
+
+void Dispatcher::count_handover(TimePoint now, Bytes why, const Message& handover) {
+  if (!has_had_client_)
+    count_trips(now, reason::kNewSession, "(new session)", kTripsOfNewSession);
+  has_had_client_ = true;
+  if (PoolHandover(handover).kind != HANDOVER_LOGIN)
+    return;
+  count_trips(now, node_.reason_of_lookup, "(look-up of the password)");
+  count_trips(now, why, "(login)");
+}
+
 void Dispatcher::count(TimePoint now, const Message& message, Bytes input) {
   if (purpose_ == Purpose::kLookups) {
     if (primary.begins_round_trip(message.type))
@@ -180,17 +202,18 @@ void Dispatcher::count(TimePoint now, const Message& message, Bytes input) {
     return;
   }
   if (is_daemon_) {
-    counter_.skip_handover();
+    has_had_client_ = true;  // the session was opened for a client that is not counted
     return;
   }
   if (message.type == MESSAGE_HANDOVER)
-    counter_.count_handover(now, reason_, message);
+    count_handover(now, reason_, message);
   const bool runs = message.type == kQuery || message.type == kBind;
   if (runs && is_query(verb_of(text_for(message, state).value_or(""))))
     ++node_.primary_reads;
-  if (counter_.is_on() && primary.begins_round_trip(message.type) && !announces_handover(message)) {
+  if (node_.lease.is_beside_standby() && primary.begins_round_trip(message.type) &&
+      !announces_handover(message)) {
     const std::string statement = without_values(main_statement(input, state));
-    counter_.count(now, reason_, statement.empty() ? Bytes("(no statement)") : statement);
+    count_trips(now, reason_, statement.empty() ? Bytes("(no statement)") : statement);
   }
 }
 
@@ -263,14 +286,14 @@ void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
 
   if (logs_in) {
     primary.missed_login();
-    counter_.count_handover(now.boot, {}, handover_of_login(messages));
+    count_handover(now.boot, {}, handover_of_login(messages));
     return;
   }
   if (purpose_ == Purpose::kLookups) {
     node_.reason_of_lookup.clear();
     return;
   }
-  counter_.count(now.boot, {}, {});
+  count_trips(now.boot, {}, {});
   node_.refused.forget(unit_.shape);
   node_.local_reads += unit_.reads;
   if (unit_.reads > 0)

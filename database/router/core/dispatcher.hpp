@@ -4,7 +4,6 @@
 #include "database/router/core/node.hpp"
 #include "database/router/core/primary_session.hpp"
 #include "database/router/core/standby.hpp"
-#include "database/router/core/trip_counter.hpp"
 
 namespace fluxpg::router {
 
@@ -61,10 +60,13 @@ class Dispatcher {
 
   void start_lease_for(const Now& now, const Message& message);
   void count(TimePoint now, const Message& message, Bytes input);
+  // `why` says why the primary has answered, and is empty if the standby has.
+  void count_trips(TimePoint now, Bytes why, Bytes statement, std::uint64_t trips = 1);
+  void count_handover(TimePoint now, Bytes why, const Message& handover);
 
   Node& node_;
   const Purpose purpose_;
-  TripCounter counter_{node_, database};
+  bool has_had_client_ = false;
 
   // Of the present client.
   bool is_daemon_ = false;  // it checks the way to the primary

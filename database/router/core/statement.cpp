@@ -46,7 +46,7 @@ Token take_first_word(Bytes& text) {
 // Removes the rest of the present statement from the text, and returns it.
 Bytes take_rest(Bytes& text) {
   const Bytes all = text;
-  if (text.find(';') == Bytes::npos)
+  if (!text.contains(';'))
     text = {};
   while (!text.empty() && text[0] != ';')
     take_token(text);

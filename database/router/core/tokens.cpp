@@ -25,7 +25,7 @@ bool begins_name(char each) {
 // The first character, and the letters, digits and `others` after it.
 Bytes run_of(Bytes text, Bytes others) {
   const auto goes_on = [others](char each) {
-    return begins_name(each) || is_digit(each) || others.find(each) != Bytes::npos;
+    return begins_name(each) || is_digit(each) || others.contains(each);
   };
   return {text.begin(), std::find_if_not(text.begin() + 1, text.end(), goes_on)};
 }
@@ -67,7 +67,7 @@ Token first_token(Bytes text) {
     return {};
   if (begins_name(text[0]))
     return {Kind::kWord, run_of(text, "$")};
-  if (kBlanks.find(text[0]) != Bytes::npos)
+  if (kBlanks.contains(text[0]))
     return {Kind::kSpace, text.substr(0, text.find_first_not_of(kBlanks))};
   if (is_digit(text[0]))
     return {Kind::kValue, run_of(text, ".")};
