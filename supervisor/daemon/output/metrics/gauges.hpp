@@ -1,7 +1,7 @@
 // Turns the answers of PostgreSQL, PgBouncer and the backup program into metrics. No I/O.
 #pragma once
 
-#include "supervisor/daemon/output/report/metrics.hpp"
+#include "supervisor/daemon/output/report/report.hpp"
 
 namespace fluxpg::daemon::metrics {
 

@@ -1,9 +1,12 @@
 #include "supervisor/daemon/output/report/decision.hpp"
 
 #include <algorithm>
+#include <format>
+#include <functional>
 #include <set>
 
 #include "base/check.hpp"
+#include "base/names.hpp"
 #include "base/text.hpp"
 
 namespace fluxpg::report {
@@ -11,34 +14,29 @@ namespace {
 
 constexpr std::size_t kShortestPrefix = 6;
 
-// Finds the nodes and etcd members that the argument MEMBER can mean.
-class Matcher {
- public:
-  explicit Matcher(std::string_view member)
-      : name_(member), id_(lower_case(member.substr(0, 2) == "n-" ? member.substr(2) : member)) {
-    if (const auto number = number_from_hex(id_))
-      member_ = {*number};
+// The rows or decisions that the argument MEMBER can mean. `about` leads from one to its name, node
+// and member.
+template <class Item, class About = std::identity>
+std::vector<Item> meant_by(std::string_view member, const std::vector<Item>& items,
+                           About about = {}) {
+  const std::string id = lower_case(member.starts_with("n-") ? member.substr(2) : member);
+  const MemberId number{number_from_hex(id).value_or(0)};
+  std::set<NodeId> nodes;  // their ids begin with `id`
+  for (const Item& item : items) {
+    const NodeId& node = std::invoke(about, item).node;
+    if (node && id.size() >= kShortestPrefix && to_text(node).starts_with(id))
+      nodes.insert(node);
   }
-
-  void consider(const NodeId& node) {
-    if (node && id_.size() >= kShortestPrefix && to_text(node).rfind(id_, 0) == 0)
-      nodes_.insert(node);
+  std::vector<Item> result;
+  for (const Item& item : items) {
+    const auto& one = std::invoke(about, item);
+    const bool has_name = !member.empty() && one.name == member;
+    const bool has_number = number && one.member == number;
+    if (has_name || has_number || nodes == std::set{one.node})
+      result.push_back(item);
   }
-
-  bool matches(const std::string& name, const NodeId& node, MemberId member) const {
-    if (!name_.empty() && name == name_)
-      return true;
-    if (member_ && member == member_)
-      return true;
-    return node && nodes_.size() == 1 && *nodes_.begin() == node;
-  }
-
- private:
-  std::string name_;
-  std::string id_;
-  MemberId member_;
-  std::set<NodeId> nodes_;  // their ids begin with id_
-};
+  return result;
+}
 
 }  // namespace
 
@@ -60,6 +58,14 @@ std::string name_of(const NodeId& node, const Names& names) {
 
 const char* gossip_text(const supervisor::MemberRow& row) {
   return row.gossip ? to_text(*row.gossip) : "unknown";
+}
+
+const char* data_text(gossip::DataState data) {
+  return fluxpg::name_of(data, {"unknown", "none", "etcd", "only PostgreSQL"});
+}
+
+std::string lsn_text(std::uint64_t lsn) {
+  return std::format("{:X}/{:X}", lsn >> 32, lsn & 0xffffffffU);
 }
 
 std::string subject(const record::Change& change) {
@@ -109,40 +115,19 @@ std::vector<record::Record> all_decisions(const NodeStatus& snapshot) {
 
 std::vector<record::Record> select(const std::vector<record::Record>& history,
                                    std::string_view member) {
-  Matcher matcher(member);
-  for (const record::Record& record : history)
-    matcher.consider(record.change.node);
-  std::vector<record::Record> result;
-  std::copy_if(history.begin(), history.end(), std::back_inserter(result),
-               [&](const record::Record& record) {
-                 return matcher.matches(record.change.name, record.change.node,
-                                        record.change.member);
-               });
-  return result;
+  return meant_by(member, history, &record::Record::change);
 }
 
 bool knows(const NodeStatus& snapshot, std::string_view member) {
-  Matcher matcher(member);
-  for (const supervisor::MemberRow& row : snapshot.members)
-    matcher.consider(row.node);
   return !select(all_decisions(snapshot), member).empty() ||
-         std::any_of(snapshot.members.begin(), snapshot.members.end(),
-                     [&](const supervisor::MemberRow& row) {
-                       return matcher.matches(row.name, row.node, row.member);
-                     });
+         !meant_by(member, snapshot.members).empty();
 }
 
 bool is_called(const NodeStatus& snapshot, std::string_view member, const std::string& name) {
   if (name.empty())
     return false;
-  Matcher matcher(member);
-  for (const supervisor::MemberRow& row : snapshot.members)
-    matcher.consider(row.node);
-  return member == name ||
-         std::any_of(snapshot.members.begin(), snapshot.members.end(),
-                     [&](const supervisor::MemberRow& row) {
-                       return row.name == name && matcher.matches(row.name, row.node, row.member);
-                     });
+  return member == name || std::ranges::contains(meant_by(member, snapshot.members), name,
+                                                 &supervisor::MemberRow::name);
 }
 
 }  // namespace fluxpg::report

@@ -1,5 +1,6 @@
 // Explains one decision: what changed, by which rule, how each voter voted, and on what evidence.
 #include <algorithm>
+#include <format>
 
 #include "base/text.hpp"
 #include "supervisor/daemon/output/report/certificate.hpp"
@@ -20,35 +21,27 @@ std::string line(const char* label, const std::string& value, const TextOptions&
          "\n";
 }
 
+std::string title(const std::string& text, const TextOptions& options) {
+  return paint(wrapped(printable(text), options.width, 2), Color::kStrong, options) + "\n";
+}
+
 std::string evidence_text(const verdict::Vote& vote) {
-  std::string text;
-  for (const verdict::Evidence& e : vote.evidence) {
-    if (!text.empty())
-      text += "; ";
-    text.append(e.kind)
-        .append(": ")
-        .append(e.outcome)
-        .append(" (")
-        .append(std::to_string(e.ms))
-        .append(" ms)");
-  }
+  std::vector<std::string> parts;
+  for (const verdict::Evidence& e : vote.evidence)
+    parts.push_back(std::format("{}: {} ({} ms)", e.kind, e.outcome, e.ms));
   if (!vote.reason.empty())
-    text.append(text.empty() ? "" : "; ").append(vote.reason);
-  return text;
+    parts.push_back(vote.reason);
+  return joined(parts, "; ");
 }
 
 std::string silent_voters(const record::Record& record) {
-  std::string text;
+  std::vector<std::string> silent;
   for (const MemberId voter : record.electorate.voters) {
-    const auto& votes = record.certificate.votes;
-    if (std::any_of(votes.begin(), votes.end(),
-                    [&](const verdict::Vote& v) { return v.voter == voter; }))
-      continue;
-    text.append(text.empty() ? "" : ", ")
-        .append(to_text(voter))
-        .append(voter == record.change.member ? " (the member itself)" : "");
+    if (!std::ranges::contains(record.certificate.votes, voter, &verdict::Vote::voter))
+      silent.push_back(to_text(voter) +
+                       (voter == record.change.member ? " (the member itself)" : ""));
   }
-  return text;
+  return joined(silent, ", ");
 }
 
 std::string votes(const record::Record& record, const CertificateCheck& checked, const Names& known,
@@ -70,12 +63,8 @@ std::string votes(const record::Record& record, const CertificateCheck& checked,
 std::string explain_text(const record::Record& record, const Signing& verifier, const Names& known,
                          const TextOptions& options) {
   const record::Change& change = record.change;
-  std::string title;
-  if (record.epoch)
-    title.append("Epoch ").append(std::to_string(record.epoch.value)).append(": ");
-  title.append(subject(change)).append(" ").append(what_happened(record));
-  std::string text =
-      paint(wrapped(printable(title), options.width, 2), Color::kStrong, options) + "\n";
+  const std::string epoch = record.epoch ? std::format("Epoch {}: ", record.epoch.value) : "";
+  std::string text = title(epoch + subject(change) + " " + what_happened(record), options);
   text += line("rule", to_text(change.rule), options) + line("reason", change.reason, options);
   if (change.member)
     text += line("member id", to_text(change.member), options);
@@ -92,10 +81,11 @@ std::string explain_text(const record::Record& record, const Signing& verifier, 
                      to_text(record.outcome) + ": " + record.detail,
                  options);
   text += line("by hand", record.command, options);
-  std::string voters;
+  std::vector<std::string> voters;
   for (const MemberId voter : record.electorate.voters)
-    voters.append(voters.empty() ? "" : ", ").append(to_text(voter));
-  text += line("electorate", voters + " of cluster " + to_text(record.electorate.cluster), options);
+    voters.push_back(to_text(voter));
+  text += line("electorate",
+               joined(voters, ", ") + " of cluster " + to_text(record.electorate.cluster), options);
   if (record.certificate == verdict::Certificate{} && change.kind != record::Kind::kRemove) {
     return text + line("certificate", "none: this change needs no agreement on a death", options);
   }
@@ -105,15 +95,11 @@ std::string explain_text(const record::Record& record, const Signing& verifier, 
 }
 
 std::string explain_text(const record::ReplacedPrimary& replaced, const TextOptions& options) {
-  std::string standbys;
-  for (const std::string& name : replaced.promised_by)
-    standbys.append(standbys.empty() ? "" : ", ").append(name);
-  const std::string title = replaced.name + " was replaced as the primary";
-  return paint(wrapped(printable(title), options.width, 2), Color::kStrong, options) + "\n" +
+  return title(replaced.name + " was replaced as the primary", options) +
          line("at", utc(replaced.at_ms), options) +
          line("reason", record::reason(replaced), options) +
          line("promised by",
-              standbys +
+              joined(replaced.promised_by, ", ") +
                   ": they received nothing from it any more, so it could not acknowledge a write",
               options) +
          (replaced.parts.empty() ? "" : line("took", record::to_text(replaced.parts), options));

@@ -1,8 +1,7 @@
-// Writes the reports as JSON. recover.cpp does it for a lost majority.
+// Writes the reports as JSON.
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "base/check.hpp"
 #include "base/names.hpp"
 #include "supervisor/daemon/output/report/certificate.hpp"
 #include "supervisor/daemon/output/report/decision.hpp"
@@ -20,6 +19,27 @@ Json id(const Id& value) {
   return value ? Json(to_text(value)) : Json(nullptr);
 }
 
+Json or_null(const std::string& text) {
+  return text.empty() ? Json(nullptr) : Json(text);
+}
+
+template <class Value>
+Json or_null(const std::optional<Value>& value) {
+  return value ? Json(*value) : Json(nullptr);
+}
+
+template <class Range, class Convert>
+Json array_of(const Range& range, Convert convert) {
+  Json array = Json::array();
+  for (const auto& each : range)
+    array.push_back(convert(each));
+  return array;
+}
+
+Json is_listed(Presence listed) {
+  return listed == Presence::kUnknown ? Json(nullptr) : Json(listed == Presence::kListed);
+}
+
 Json when(std::int64_t unix_ms) {
   return unix_ms == 0 ? Json(nullptr) : Json(iso_date(unix_ms));
 }
@@ -32,16 +52,14 @@ const char* link_state(gossip::LinkState state) {
   return fluxpg::name_of(state, {"unknown", "ok", "suspect", "cut", "refused"});
 }
 
-Json evidence(const verdict::Vote& vote) {
-  Json result = Json::array();
-  for (const verdict::Evidence& e : vote.evidence)
-    result.push_back({{"kind", e.kind}, {"outcome", e.outcome}, {"ms", e.ms}});
-  return result;
+Json evidence(const verdict::Evidence& e) {
+  return {{"kind", e.kind}, {"outcome", e.outcome}, {"ms", e.ms}};
 }
 
 Json vote(const verdict::Vote& v) {
-  return {{"voter", id(v.voter)},          {"node_id", id(v.node)}, {"vote", to_text(v.choice)},
-          {"listing", to_text(v.listing)}, {"reason", v.reason},    {"evidence", evidence(v)}};
+  return {{"voter", id(v.voter)},      {"node_id", id(v.node)},
+          {"vote", to_text(v.choice)}, {"listing", to_text(v.listing)},
+          {"reason", v.reason},        {"evidence", array_of(v.evidence, evidence)}};
 }
 
 Json decision(const record::Record& r) {
@@ -71,8 +89,7 @@ Json member(const supervisor::MemberRow& row) {
           {"etcd",
            {{"member_id", id(row.member)}, {"role", to_text(row.role)}, {"leader", row.leader}}},
           {"postgres", to_text(row.postgres)},
-          {"listed", row.listed == Presence::kUnknown ? Json(nullptr)
-                                                      : Json(row.listed == Presence::kListed)},
+          {"listed", is_listed(row.listed)},
           {"version", row.version},
           {"standing", to_text(row.standing)},
           {"note", row.note}};
@@ -84,21 +101,19 @@ Json measured(const supervisor::Vitals& v) {
           {"streams", v.streams},
           {"received_lsn", v.received_lsn},
           {"replayed_lsn", v.replayed_lsn},
-          {"lag_bytes", v.lag_bytes ? Json(*v.lag_bytes) : Json(nullptr)},
-          {"lag_seconds", v.lag_seconds ? Json(*v.lag_seconds) : Json(nullptr)},
+          {"lag_bytes", or_null(v.lag_bytes)},
+          {"lag_seconds", or_null(v.lag_seconds)},
           {"free_bytes", v.free_bytes},
           {"disk_full", v.disk_full},
           {"ports", v.ports}};
 }
 
 Json local_reads(const supervisor::LocalReads& r) {
-  Json all = {{"local", r.local},
-              {"primary", r.primary},
-              {"share", r.share ? Json(*r.share) : Json(nullptr)},
-              {"why", r.why}};
+  Json all = {
+      {"local", r.local}, {"primary", r.primary}, {"share", or_null(r.share)}, {"why", r.why}};
   all["round_trips"] = {{"local", r.trips.local},
                         {"primary", r.trips.primary},
-                        {"share", r.trips.share ? Json(*r.trips.share) : Json(nullptr)},
+                        {"share", or_null(r.trips.share)},
                         {"primary_last_minute", r.trips.primary_last_minute}};
   all["oldest_transaction_ms"] = to_ms(r.oldest_local_transaction);
   return all;
@@ -138,7 +153,7 @@ Json overview(const NodeStatus& s) {
           {"slow_failover", s.slow_failover},
           {"replaced_primary", replaced_json(s.replaced)},
           {"cluster_id", id(s.cluster)},
-          {"system_id", s.system_id.empty() ? Json(nullptr) : Json(s.system_id)},
+          {"system_id", or_null(s.system_id)},
           {"self", id(s.self)},
           {"remover", s.remover ? id(*s.remover) : Json(nullptr)},
           {"epoch", s.epoch.value},
@@ -148,27 +163,69 @@ Json overview(const NodeStatus& s) {
 }
 
 Json ballot(const supervisor::BallotView& b) {
-  Json votes = Json::array();
-  for (const verdict::Vote& v : b.votes)
-    votes.push_back(vote(v));
-  return {{"member_id", id(b.victim)},    {"name", b.victim_name},    {"state", to_text(b.state)},
-          {"dead_votes", b.agreeing},     {"needed", b.needed},       {"detail", b.detail},
-          {"seconds_ago", b.seconds_ago}, {"votes", std::move(votes)}};
+  return {{"member_id", id(b.victim)},    {"name", b.victim_name},
+          {"state", to_text(b.state)},    {"dead_votes", b.agreeing},
+          {"needed", b.needed},           {"detail", b.detail},
+          {"seconds_ago", b.seconds_ago}, {"votes", array_of(b.votes, vote)}};
 }
 
 Json condition(const supervisor::Problem& p) {
-  return {{"code", p.code.text()}, {"node", p.node.empty() ? Json(nullptr) : Json(p.node)},
+  return {{"code", p.code.text()}, {"node", or_null(p.node)},
           {"subject", p.subject},  {"severity", to_text(p.severity)},
           {"text", p.text},        {"remedy", p.code.remedy()}};
 }
 
 Json leave(const supervisor::LeaveView& l) {
-  return {{"state", to_text(l.state)},
-          {"waits_for", l.detail.empty() ? Json(nullptr) : Json(l.detail)},
-          {"since", when(l.since_ms)}};
+  return {
+      {"state", to_text(l.state)}, {"waits_for", or_null(l.detail)}, {"since", when(l.since_ms)}};
+}
+
+Json survivor(const supervisor::Survivor& s) {
+  Json json = {{"node_id", to_text(s.node)},
+               {"name", s.name},
+               {"address", s.address},
+               {"self", s.self},
+               {"cluster_id", id(s.cluster)},
+               {"voter", s.copy == supervisor::EtcdCopy::kOfVoter},
+               {"learner", s.copy == supervisor::EtcdCopy::kOfLearner},
+               {"data", data_text(s.data)},
+               {"raft_index", or_null(s.raft_index)},
+               {"raft_term", s.raft_index ? Json(s.raft_term) : Json(nullptr)},
+               {"postgres", nullptr}};
+  if (s.postgres)
+    json["postgres"] = {{"role", to_text(s.postgres->role)},
+                        {"timeline", s.postgres->timeline},
+                        {"lsn", lsn_text(s.postgres->lsn)}};
+  return json;
+}
+
+Json lost_voter(const supervisor::LostVoter& v) {
+  return {
+      {"member_id", to_text(v.member)}, {"node_id", id(v.node)}, {"name", v.name},
+      {"address", v.address},           {"since", v.since},      {"listed", is_listed(v.listed)},
+      {"may_live", or_null(v.may_live)}};
+}
+
+Json majority_loss(const supervisor::MajorityLoss& loss) {
+  const supervisor::Survivor* best = supervisor::most_advanced(loss);
+  return {{"cluster_id", to_text(loss.cluster)},
+          {"voters", loss.voters},
+          {"needed", loss.needed},
+          {"live", loss.live},
+          {"unsure", or_null(loss.unsure)},
+          {"cure", loss.cure},
+          {"lost", array_of(loss.lost, lost_voter)},
+          {"survivors", array_of(loss.survivors, survivor)},
+          {"most_advanced", best == nullptr ? Json(nullptr) : Json(to_text(best->node))}};
 }
 
 }  // namespace
+
+std::string recover_json(const NodeStatus& s, const std::string& obstacle) {
+  return dump({{"app", s.app},
+               {"refused", or_null(obstacle)},
+               {"majority_loss", s.loss ? majority_loss(*s.loss) : Json(nullptr)}});
+}
 
 std::string leave_json(const NodeStatus& s) {
   return dump(s.leave ? leave(*s.leave) : Json{{"state", "stays"}});
@@ -194,26 +251,25 @@ std::string status_json(const NodeStatus& s) {
     }
   }
   for (const supervisor::Suggestion& each : s.suggestions)
-    json["suggestions"].push_back({{"code", each.code},
-                                   {"node", each.node.empty() ? Json(nullptr) : Json(each.node)},
-                                   {"text", each.text}});
+    json["suggestions"].push_back(
+        {{"code", each.code}, {"node", or_null(each.node)}, {"text", each.text}});
   if (s.dumps)
     json["dumps"] = {{"newest", s.dumps->newest}, {"copies", s.dumps->copies}};
   if (s.dumps && s.dumps->newest != 0)
     json["dumps"]["age"] = s.dumps->age;
-  json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
+  json["backups"] = or_null(s.backups);
   for (const auto& [name, value] : s.backup_figures)
     json["backup_figures"][name] = std::llround(value);
   json["doing"] = Json::array();
   for (const supervisor::Activity& doing : s.doing) {
     json["doing"].push_back(
         {{"what", doing.what},
-         {"waits_for", doing.waits_for.empty() ? Json(nullptr) : Json(doing.waits_for)},
-         {"node", doing.node.empty() ? Json(nullptr) : Json(doing.node)},
+         {"waits_for", or_null(doing.waits_for)},
+         {"node", or_null(doing.node)},
          {"waited_seconds", doing.waited ? Json(to_ms(*doing.waited) / 1000) : Json(nullptr)}});
   }
   if (s.loss)
-    json["majority_loss"] = Json::parse(loss_json(*s.loss));
+    json["majority_loss"] = majority_loss(*s.loss);
   json["ballot"] = s.ballot ? ballot(*s.ballot) : Json(nullptr);
   if (s.leave)
     json["leave"] = leave(*s.leave);
@@ -221,9 +277,7 @@ std::string status_json(const NodeStatus& s) {
     json["volumes"].push_back(
         {{"path", volume.path}, {"free_bytes", volume.free_bytes}, {"bytes", volume.bytes}});
   json["last_decision"] = s.history.empty() ? Json(nullptr) : decision(s.history.front());
-  json["counters"] = Json::object();
-  for (const auto& [name, value] : s.counters)
-    json["counters"][name] = value;
+  json["counters"] = s.counters;
   return dump(json);
 }
 
@@ -232,9 +286,6 @@ std::string members_json(const NodeStatus& snapshot) {
 }
 
 std::string matrix_json(const NodeStatus& snapshot) {
-  Json nodes = Json::array();
-  for (const NodeId& node : snapshot.nodes)
-    nodes.push_back(id(node));
   Json links = Json::array();
   for (const supervisor::MatrixLink& link : snapshot.links) {
     const bool measured = link.state == gossip::LinkState::kOk;
@@ -243,14 +294,11 @@ std::string matrix_json(const NodeStatus& snapshot) {
                      {"state", link_state(link.state)},
                      {"rtt_ms", measured ? Json(link.rtt_ms) : Json(nullptr)}});
   }
-  return dump({{"nodes", std::move(nodes)}, {"links", std::move(links)}});
+  return dump({{"nodes", array_of(snapshot.nodes, id<NodeId>)}, {"links", std::move(links)}});
 }
 
 std::string decisions_json(const NodeStatus& snapshot) {
-  Json decisions = Json::array();
-  for (const record::Record& r : all_decisions(snapshot))
-    decisions.push_back(decision(r));
-  return dump({{"app", snapshot.app}, {"decisions", std::move(decisions)}});
+  return dump({{"app", snapshot.app}, {"decisions", array_of(all_decisions(snapshot), decision)}});
 }
 
 std::string explain_json(const record::Record& record, const Signing& verifier,
@@ -259,12 +307,9 @@ std::string explain_json(const record::Record& record, const Signing& verifier,
   Json json = decision(record);
   if (!replaced.name.empty())
     json["replaced_primary"] = replaced_json(replaced);
-  Json voters = Json::array();
-  for (const MemberId voter : record.electorate.voters)
-    voters.push_back(id(voter));
   json["peer_url"] = record.change.peer_url;
   json["electorate"] = {{"cluster_id", id(record.electorate.cluster)},
-                        {"voters", std::move(voters)}};
+                        {"voters", array_of(record.electorate.voters, id<MemberId>)}};
   const bool has_certificate = record.certificate != verdict::Certificate{};
   json["certificate_valid"] = has_certificate || record.change.kind == record::Kind::kRemove
                                   ? Json(checked.valid)

@@ -1,36 +1,20 @@
 // Shows what an operator must know before `recover`: the remaining copies, the lost voters, and
 // what the command would do.
-#include <nlohmann/json.hpp>
-
-#include "base/check.hpp"
-#include "base/names.hpp"
 #include "base/text.hpp"
+#include "supervisor/daemon/output/report/decision.hpp"
 #include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using discovery::Presence;
 using supervisor::LostVoter;
 using supervisor::MajorityLoss;
 using supervisor::Survivor;
 
-// In PostgreSQL's notation, such as "0/3000060".
-std::string lsn(std::uint64_t value) {
-  char buffer[40];
-  std::snprintf(buffer, sizeof buffer, "%llX/%llX", static_cast<unsigned long long>(value >> 32),
-                static_cast<unsigned long long>(value & 0xffffffffU));
-  return buffer;
-}
-
-std::string data_text(gossip::DataState data) {
-  return fluxpg::name_of(data, {"unknown", "none", "etcd", "only PostgreSQL"});
-}
-
 std::string postgres(const Survivor& s) {
   return s.postgres
-             ? "timeline " + std::to_string(s.postgres->timeline) + ", " + lsn(s.postgres->lsn)
+             ? "timeline " + std::to_string(s.postgres->timeline) + ", " + lsn_text(s.postgres->lsn)
              : "no answer";
 }
 
@@ -56,65 +40,7 @@ std::string survivors(const MajorityLoss& loss, const TextOptions& options) {
   return table.text(options);
 }
 
-Json survivor(const Survivor& s) {
-  Json json = {{"node_id", to_text(s.node)},
-               {"name", s.name},
-               {"address", s.address},
-               {"self", s.self},
-               {"cluster_id", s.cluster ? Json(to_text(s.cluster)) : Json(nullptr)},
-               {"voter", s.copy == supervisor::EtcdCopy::kOfVoter},
-               {"learner", s.copy == supervisor::EtcdCopy::kOfLearner},
-               {"data", data_text(s.data)},
-               {"raft_index", s.raft_index ? Json(*s.raft_index) : Json(nullptr)},
-               {"raft_term", s.raft_index ? Json(s.raft_term) : Json(nullptr)}};
-  json["postgres"] = nullptr;
-  if (s.postgres)
-    json["postgres"] = {{"role", to_text(s.postgres->role)},
-                        {"timeline", s.postgres->timeline},
-                        {"lsn", lsn(s.postgres->lsn)}};
-  return json;
-}
-
-Json loss(const MajorityLoss& loss) {
-  Json lost = Json::array();
-  for (const LostVoter& v : loss.lost) {
-    lost.push_back(
-        {{"member_id", to_text(v.member)},
-         {"node_id", v.node ? Json(to_text(v.node)) : Json(nullptr)},
-         {"name", v.name},
-         {"address", v.address},
-         {"since", v.since},
-         {"listed",
-          v.listed == Presence::kUnknown ? Json(nullptr) : Json(v.listed == Presence::kListed)},
-         {"may_live", v.may_live.empty() ? Json(nullptr) : Json(v.may_live)}});
-  }
-  Json survivors = Json::array();
-  for (const Survivor& s : loss.survivors)
-    survivors.push_back(survivor(s));
-  const Survivor* best = supervisor::most_advanced(loss);
-  return {{"cluster_id", to_text(loss.cluster)},
-          {"voters", loss.voters},
-          {"needed", loss.needed},
-          {"live", loss.live},
-          {"unsure", loss.unsure.empty() ? Json(nullptr) : Json(loss.unsure)},
-          {"cure", loss.cure},
-          {"lost", std::move(lost)},
-          {"survivors", std::move(survivors)},
-          {"most_advanced", best == nullptr ? Json(nullptr) : Json(to_text(best->node))}};
-}
-
 }  // namespace
-
-std::string loss_json(const MajorityLoss& lost) {
-  return loss(lost).dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
-std::string recover_json(const NodeStatus& s, const std::string& obstacle) {
-  const Json json = {{"app", s.app},
-                     {"refused", obstacle.empty() ? Json(nullptr) : Json(obstacle)},
-                     {"majority_loss", s.loss ? loss(*s.loss) : Json(nullptr)}};
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
-}
 
 std::string recover_text(const NodeStatus& s, const std::string& obstacle,
                          const TextOptions& options) {

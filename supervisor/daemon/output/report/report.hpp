@@ -34,8 +34,6 @@ std::string decisions_json(const NodeStatus& snapshot);
 std::string recover_text(const NodeStatus& snapshot, const std::string& obstacle,
                          const TextOptions& options = {});
 std::string recover_json(const NodeStatus& snapshot, const std::string& obstacle);
-// The object `majority_loss` in the JSON of `status` and `recover`.
-std::string loss_json(const supervisor::MajorityLoss& loss);
 
 // Names of nodes for explain_text. It shows other nodes by the beginning of their ids.
 using Names = std::map<NodeId, std::string>;
@@ -65,8 +63,15 @@ bool is_called(const NodeStatus& snapshot, std::string_view member, const std::s
 std::string leave_text(const NodeStatus& snapshot);
 std::string leave_json(const NodeStatus& snapshot);
 
-// In Prometheus' text format.
-std::string metrics(const NodeStatus& snapshot);
+// A metric that the status does not have. A name that ends in _total is a counter's.
+struct Reading {
+  std::string name;
+  std::string help;
+  double value = 0;
+  std::map<std::string, std::string> labels = {};
+};
+// In Prometheus' text format. Readings of one name must follow each other.
+std::string metrics(const NodeStatus& snapshot, const std::vector<Reading>& readings = {});
 
 // 0 healthy, 1 degraded, 2 majority lost.
 int exit_code(const NodeStatus& snapshot);

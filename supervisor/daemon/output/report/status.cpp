@@ -2,6 +2,8 @@
 // problems, and what the cluster does about them.
 #include <algorithm>
 #include <cmath>
+#include <format>
+#include <functional>
 #include <map>
 
 #include "base/check.hpp"
@@ -70,6 +72,16 @@ std::string failover(const NodeStatus& s) {
 
 std::string heading(const std::string& text, const TextOptions& options) {
   return paint(text, Color::kStrong, options) + "\n";
+}
+
+// Empty if there is no item.
+template <class Items, class TextOf>
+std::string list(const std::string& name, const Items& items, TextOf text_of,
+                 const TextOptions& options) {
+  std::string text;
+  for (const auto& each : items)
+    text += item(std::invoke(text_of, each), options);
+  return text.empty() ? "" : heading("\n" + name, options) + text;
 }
 
 std::string activity(const supervisor::Activity& doing, const TextOptions& options) {
@@ -187,22 +199,13 @@ std::string versions(const NodeStatus& s, const TextOptions& options) {
     std::string& nodes = nodes_of[row.version];
     nodes += (nodes.empty() ? "" : ", ") + row.name;
   }
-  if (nodes_of.size() < 2)
-    return "";
-  std::string text = heading("\nVersions differ", options);
-  for (const auto& [number, nodes] : nodes_of)
-    text += item(number + ": " + nodes, options);
-  return text;
+  const auto text_of = [](const auto& entry) { return entry.first + ": " + entry.second; };
+  return nodes_of.size() < 2 ? "" : list("Versions differ", nodes_of, text_of, options);
 }
 
-std::string volumes(const NodeStatus& s, const TextOptions& options) {
-  std::string text = heading("\nDisk", options);
-  for (const supervisor::Volume& volume : s.volumes) {
-    text += item(volume.path + ": " + gigabytes(volume.free_bytes) + " of " +
-                     gigabytes(volume.bytes) + " free",
-                 options);
-  }
-  return text;
+std::string free_space(const supervisor::Volume& volume) {
+  return std::format("{}: {} of {} free", volume.path, gigabytes(volume.free_bytes),
+                     gigabytes(volume.bytes));
 }
 
 std::string last_decision(const record::Record& r, const TextOptions& options) {
@@ -218,8 +221,8 @@ std::string dumps_line(const supervisor::DumpsView& dumps) {
   const std::string age =
       dumps.age < -60 ? "has a date in the future"
                       : "is " + span(std::max(0.0, static_cast<double>(dumps.age))) + " old";
-  const std::string nodes = std::to_string(dumps.copies) + (dumps.copies == 1 ? " node" : " nodes");
-  return "the newest dump " + age + ", on " + nodes + "; it does not survive the loss of all hosts";
+  return "the newest dump " + age + ", on " + plural(dumps.copies, "node", "nodes") +
+         "; it does not survive the loss of all hosts";
 }
 
 }  // namespace
@@ -236,24 +239,13 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
     text += paint(wrapped(dumps_line(*s.dumps), options.width, 0), Color::kFaint, options) + "\n";
   if (!s.backups.empty())
     text += paint(wrapped(printable(s.backups), options.width, 0), Color::kFaint, options) + "\n";
-  if (!s.problems.empty()) {
-    text += heading("\nProblems", options);
-    for (const supervisor::Problem& problem : s.problems)
-      text += item(with_code(problem), options);
-  }
-  if (!s.warnings.empty())
-    text += heading("\nWarnings", options);
-  for (const supervisor::Problem& warning : s.warnings)
-    text += item(with_code(warning), options);
-  if (!s.suggestions.empty())
-    text += heading("\nSuggestions", options);
-  for (const supervisor::Suggestion& suggestion : s.suggestions)
-    text += item(suggestion.text, options);
+  text += list("Problems", s.problems, supervisor::with_code, options);
+  text += list("Warnings", s.warnings, supervisor::with_code, options);
+  text += list("Suggestions", s.suggestions, &supervisor::Suggestion::text, options);
   text += now(s, options);
   text += heading("\nMembers", options) + members_text(s, options) + versions(s, options) +
           database(s, options);
-  if (!s.volumes.empty())
-    text += volumes(s, options);
+  text += list("Disk", s.volumes, free_space, options);
   if (s.ballot)
     text += ballot(*s.ballot, names(s), options);
   if (!s.history.empty())

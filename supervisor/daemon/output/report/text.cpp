@@ -4,7 +4,9 @@
 #include <chrono>
 #include <cmath>
 #include <cstdio>
+#include <format>
 
+#include "base/names.hpp"
 #include "base/text.hpp"
 
 namespace fluxpg::report {
@@ -83,12 +85,10 @@ std::string gigabytes(std::uint64_t bytes) {
 }
 
 std::string paint(std::string_view text, Color color, const TextOptions& options) {
-  // In the order of Color.
-  static constexpr const char* kCodes[] = {"", "32", "33", "1;31", "1", "2"};
-  std::string plain(text);
   if (!options.color || color == Color::kNone)
-    return plain;
-  return std::string("\033[") + kCodes[static_cast<std::size_t>(color)] + "m" + plain + "\033[0m";
+    return std::string(text);
+  return std::format("\033[{}m{}\033[0m",
+                     fluxpg::name_of(color, {"", "32", "33", "1;31", "1", "2"}), text);
 }
 
 std::string Table::text(const TextOptions& options) const {
