@@ -30,7 +30,7 @@ endif()
 # Single files, because their libraries would bring the whole daemon along.
 set(daemon ${PROJECT_SOURCE_DIR}/supervisor/daemon)
 fluxpg_module(fuzzed_code ${daemon}/os/files.cpp ${daemon}/os/state_file.cpp
-  ${daemon}/status/leave_answers.cpp ${daemon}/status/status_answers.cpp ../unit/supervisor/core/record/samples.cpp ../unit/supervisor/daemon/output/status/snapshots.cpp)
+  ${daemon}/output/status/status_answers.cpp ../unit/supervisor/core/record/samples.cpp ../unit/supervisor/daemon/output/status/snapshots.cpp)
 target_link_libraries(fuzzed_code PUBLIC fluxpg_config fluxpg_discovery fluxpg_gossip_wire fluxpg_report fluxpg_router_core
   fluxpg_status_protocol PRIVATE nlohmann_json::nlohmann_json)
 

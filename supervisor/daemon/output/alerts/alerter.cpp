@@ -1,9 +1,11 @@
 #include "supervisor/daemon/output/alerts/alerter.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/search.hpp"
+#include "supervisor/daemon/os/plain_text.hpp"
 
 namespace fluxpg::daemon::alerts {
 
@@ -24,6 +26,13 @@ constexpr Duration kRepeatFailover = minutes(15);
 constexpr Duration kFirstRetry = seconds(10);
 constexpr std::size_t kFreeMessages = 3;
 constexpr std::size_t kRemembered = 64;  // problems, and failovers
+// At least so long, a daemon waits for its first health.
+constexpr Duration kFirstStart = seconds(60);
+// A node that does not hear this one never backs it.
+constexpr Duration kWaitForBackers = seconds(20);
+// JSON in ASCII can triple a text, and all must fit into one bulletin.
+constexpr std::size_t kPostedProblems = 10;
+constexpr std::size_t kPostedBytes = 400;
 
 // Each recent message beyond the first few doubles the wait. That ends a storm, and never delays
 // worse news.
@@ -36,7 +45,7 @@ Duration damped(Duration wait, std::size_t recent) {
 }  // namespace
 
 Alerter::Alerter(TimePoint now, Duration after)
-    : started_(now), view_(after), reached_{now, now, now, now} {}
+    : started_(now), after_(after), reached_{now, now, now, now} {}
 
 void Alerter::learn(TimePoint now, const Notice& other) {
   if (other.told.serial > own_.told.serial)
@@ -71,6 +80,44 @@ void Alerter::forget(TimePoint now) {
   // A later trouble has the same id if no message got through, and it deserves new attempts.
   std::erase_if(attempts_,
                 [now](const auto& entry) { return now - entry.second.due > minutes(1); });
+}
+
+void Alerter::look_at_own_troubles(TimePoint now, const NodeStatus& status) {
+  own_.name = status.self_name;
+  own_.gravity = events::gravity_of(status);
+  own_.commits = own_.gravity < Gravity::kUnwritable && status.writable.value_or(false);
+  // The time that the start took must not count for the next trouble.
+  if (own_.gravity == Gravity::kHealthy && !was_healthy_) {
+    was_healthy_ = true;
+    troubles_ = events::Lasting();
+  }
+
+  std::vector<std::string> ids;
+  for (const supervisor::Problem& problem : status.problems)
+    ids.push_back(events::fingerprint(problem));
+  std::set<std::string> holding(ids.begin(), ids.end());
+  if (own_.gravity >= Gravity::kUnwritable)
+    holding.insert("unwritable");
+  if (own_.gravity == Gravity::kMajorityLost)
+    holding.insert("lost");
+  troubles_.take(now, holding, was_healthy_ ? after_ : std::max(after_, kFirstStart));
+
+  // A problem keeps its first text, or each second would bring a new bulletin.
+  const auto before = std::exchange(own_.problems, {});
+  own_.codes.clear();
+  for (std::size_t i = 0; i < ids.size() && own_.problems.size() < kPostedProblems; ++i) {
+    if (!troubles_.lasts(ids[i]))
+      continue;
+    own_.codes.insert(status.problems[i].code.text());
+    own_.problems.emplace(ids[i], before.contains(ids[i])
+                                      ? before.at(ids[i])
+                                      : plain_text(with_code(status.problems[i]), kPostedBytes));
+  }
+  own_.lasting = own_.problems.empty() ? Gravity::kHealthy : Gravity::kDegraded;
+  if (troubles_.lasts("unwritable") && holding.contains("unwritable"))
+    own_.lasting = Gravity::kUnwritable;
+  if (troubles_.lasts("lost") && holding.contains("lost"))
+    own_.lasting = Gravity::kMajorityLost;
 }
 
 void Alerter::weigh(TimePoint now, const NodeStatus& status, const std::vector<Notice>& others) {
@@ -152,12 +199,35 @@ std::vector<Alerter::Due> Alerter::due(TimePoint now, const NodeStatus& status,
   return all;
 }
 
+// One node at a time sends, among those that hear each other. Each node backs the one that sends,
+// or else the first one that wants to. A node sends when all that it hears back it.
+bool Alerter::is_elected(TimePoint now, const std::vector<Notice>& others) {
+  const auto rank = [](const Notice& notice) {
+    return std::tuple(!notice.sends, !notice.wants, std::string_view(notice.name));
+  };
+  const Notice* first = &own_;
+  for (const Notice& other : others) {
+    if (rank(other) < rank(*first))
+      first = &other;
+  }
+  own_.backs = first->wants || first->sends ? first->name : "";
+  if (first != &own_ || !own_.wants || own_.sends) {
+    first_since_.reset();
+    return false;
+  }
+  if (!first_since_)
+    first_since_ = now;
+  return now - *first_since_ >= kWaitForBackers ||
+         std::ranges::all_of(others,
+                             [this](const Notice& other) { return other.backs == own_.name; });
+}
+
 std::optional<Message> Alerter::look(TimePoint now, const NodeStatus& status,
                                      const std::vector<Notice>& others) {
   for (const Notice& other : others)
     learn(now, other);
   forget(now);
-  view_.look(now, status, own_);
+  look_at_own_troubles(now, status);
   weigh(now, status, others);
   const std::vector<Due> all = due(now, status, others);
   for (const Due& one : all)
@@ -167,7 +237,7 @@ std::optional<Message> Alerter::look(TimePoint now, const NodeStatus& status,
   own_.limited = now < limited_until_;
   own_.wants = next != nullptr && now - started_ >= kListenFirst && !own_.limited &&
                std::ranges::none_of(others, &Notice::limited);
-  if (!election_.take(now, own_, others) || next == nullptr)
+  if (!is_elected(now, others) || next == nullptr)
     return std::nullopt;
   own_.sends = true;
   sending_ = *next;

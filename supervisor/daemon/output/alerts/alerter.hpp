@@ -3,8 +3,6 @@
 
 #include <array>
 
-#include "supervisor/daemon/output/alerts/own_view.hpp"
-#include "supervisor/daemon/output/alerts/sender_election.hpp"
 #include "supervisor/daemon/output/alerts/webhook.hpp"
 
 namespace fluxpg::daemon::alerts {
@@ -39,15 +37,21 @@ class Alerter {
     TimePoint due{};  // when the message last was
   };
   void forget(TimePoint now);
+  // Sets `name`, `gravity`, `lasting`, `commits`, `problems` and `codes` of the own notice.
+  void look_at_own_troubles(TimePoint now, const supervisor::NodeStatus& status);
   void weigh(TimePoint now, const supervisor::NodeStatus& status,
              const std::vector<Notice>& others);
   std::optional<Gravity> news(TimePoint now, const std::vector<Notice>& others) const;
   std::vector<Due> due(TimePoint now, const supervisor::NodeStatus& status,
                        const std::vector<Notice>& others) const;
+  // Sets `backs` of the own notice. True if this node may begin to send.
+  bool is_elected(TimePoint now, const std::vector<Notice>& others);
 
   TimePoint started_;
-  OwnView view_;
-  SenderElection election_;
+  Duration after_;
+  bool was_healthy_ = false;
+  events::Lasting troubles_;              // of this node
+  std::optional<TimePoint> first_since_;  // in the election of the sender
   Notice own_;
   Gravity lasting_ = Gravity::kHealthy;  // of the cluster
   std::array<TimePoint, 4> reached_;     // when it was last at least so grave

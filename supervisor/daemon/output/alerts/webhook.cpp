@@ -111,7 +111,7 @@ nlohmann::json payload(Format format, const Message& message, std::int64_t now_m
 
 Expected<Webhook, std::string> webhook_from(const std::string& url, const std::string& format) {
   if (url.empty())
-    return unexpected(std::string("ALERT_WEBHOOK is not set"));
+    return unexpected("ALERT_WEBHOOK is not set");
   const std::string lower = lower_case(url.substr(0, url.find_first_of("?#")));
   const std::string rest = lower.starts_with("https://") || lower.starts_with("http://")
                                ? lower.substr(lower.find("//") + 2)
@@ -122,15 +122,15 @@ Expected<Webhook, std::string> webhook_from(const std::string& url, const std::s
   if (host.empty() ||
       std::ranges::any_of(url, [](char c) { return static_cast<unsigned char>(c) <= ' '; }))
     return unexpected(
-        std::string("ALERT_WEBHOOK must be one URL that begins with https:// or http://, without "
-                    "spaces or quotes"));
+        "ALERT_WEBHOOK must be one URL that begins with https:// or http://, without "
+        "spaces or quotes");
   const std::map<std::string, Format> formats{
       {"", format_by_url(host, rest)}, {"auto", format_by_url(host, rest)},
       {"json", Format::kJson},         {"slack", Format::kSlack},
       {"discord", Format::kDiscord},   {"ntfy", Format::kNtfy}};
   const auto found = formats.find(lower_case(format));
   if (found == formats.end())
-    return unexpected(std::string("ALERT_FORMAT must be slack, discord, ntfy or json"));
+    return unexpected("ALERT_FORMAT must be slack, discord, ntfy or json");
   return Webhook{found->second, url.substr(0, url.find('#'))};
 }
 

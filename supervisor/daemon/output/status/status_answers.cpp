@@ -4,7 +4,6 @@
 
 #include "base/endpoint.hpp"
 #include "supervisor/daemon/output/report/report.hpp"
-#include "supervisor/daemon/output/status/leave_answers.hpp"
 
 namespace fluxpg::daemon {
 
@@ -51,8 +50,7 @@ StatusReply explain(const StatusRequest& request, const NodeStatus& snapshot,
   return {0, text};
 }
 
-StatusReply evictions(const StatusRequest& request,
-                      const std::function<void(OperatorCommand)>& tell) {
+StatusReply evictions(const StatusRequest& request, const TellAgent& tell) {
   const std::string what = request.args.size() == 1 ? request.args.front() : "";
   if (what != "pause" && what != "resume")
     return usage("evictions needs `pause` or `resume`.");
@@ -62,8 +60,7 @@ StatusReply evictions(const StatusRequest& request,
   return {0, "Asked to " + what + " evictions; `fluxpgctl status` shows when it is in force."};
 }
 
-StatusReply new_database(const NodeStatus& snapshot,
-                         const std::function<void(OperatorCommand)>& tell) {
+StatusReply new_database(const NodeStatus& snapshot, const TellAgent& tell) {
   if (!snapshot.awaits_new_database)
     return {kExitDegraded,
             "Nothing was changed, because this node does not wait for that order. `fluxpgctl "
@@ -72,14 +69,13 @@ StatusReply new_database(const NodeStatus& snapshot,
   return {0, "The nodes may now make a new database; `fluxpgctl status` shows how far they are."};
 }
 
-StatusReply give_up(const std::string& address, const std::function<void(OperatorCommand)>& tell) {
+StatusReply give_up(const std::string& address, const TellAgent& tell) {
   tell({OperatorCommand::What::kFoundWithout, address});
   return {0, "This node no longer waits for " + address +
                  " while that is silent; `fluxpgctl status` shows what else is waited for."};
 }
 
-StatusReply found(const StatusRequest& request, const NodeStatus& snapshot,
-                  const std::function<void(OperatorCommand)>& tell) {
+StatusReply found(const StatusRequest& request, const NodeStatus& snapshot, const TellAgent& tell) {
   if (request.args == std::vector<std::string>{"--new-database"})
     return new_database(snapshot, tell);
   if (request.args.size() != 1 || !is_ipv4(request.args.front()))
@@ -87,10 +83,40 @@ StatusReply found(const StatusRequest& request, const NodeStatus& snapshot,
   return give_up(request.args.front(), tell);
 }
 
+// Passes the command to the agent, and reports the progress each time fluxpgctl asks.
+StatusReply answer_leave(const StatusRequest& request, const NodeStatus& snapshot,
+                         const TellAgent& tell) {
+  const std::string what = request.args.size() == 1 ? request.args.front()
+                           : request.args.empty()   ? "begin"
+                                                    : "";
+  using State = supervisor::LeaveView::State;
+  const bool leaves = snapshot.leave && snapshot.leave->state != State::kRefused;
+  const bool left = snapshot.leave && snapshot.leave->state == State::kLeft;
+  if (what == "begin") {
+    tell({OperatorCommand::What::kLeave, ""});
+    return {kUnderWay, ""};
+  }
+  if (what == "cancel") {
+    tell({OperatorCommand::What::kCancelLeave, ""});
+    if (!leaves)
+      return {0, "This node does not leave: there is nothing to cancel."};
+    return {0,
+            left ? "This node joins the cluster again; `fluxpgctl status` shows what it waits for."
+                 : "The leave is taken back. Had its removal been decided already, this node joins "
+                   "again by itself."};
+  }
+  if (what != "progress")
+    return usage("leave takes `--cancel` or nothing.");
+  const std::string body =
+      request.json ? report::leave_json(snapshot) : report::leave_text(snapshot);
+  if (left)
+    return {0, body};
+  return {leaves ? kUnderWay : kExitDegraded, body};
+}
+
 // Without `--app`, shows what is left. With it, passes the command to the agent, which checks
 // everything again before it acts.
-StatusReply recover(const StatusRequest& request, const NodeStatus& snapshot,
-                    const std::function<void(OperatorCommand)>& tell,
+StatusReply recover(const StatusRequest& request, const NodeStatus& snapshot, const TellAgent& tell,
                     const report::TextOptions& options) {
   if (request.args.size() == 2 && request.args[0] == "--without" && is_ipv4(request.args[1]))
     return give_up(request.args[1], tell);
@@ -133,7 +159,7 @@ StatusReply recover(const StatusRequest& request, const NodeStatus& snapshot,
 }  // namespace
 
 StatusReply answer(const StatusRequest& request, const NodeStatus& snapshot,
-                   const Signing& verifier, const std::function<void(OperatorCommand)>& tell) {
+                   const Signing& verifier, const TellAgent& tell) {
   const std::string& verb = request.verb;
   const report::TextOptions options{request.width, request.color};
   const bool json = request.json;

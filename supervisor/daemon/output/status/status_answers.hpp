@@ -15,10 +15,11 @@ constexpr int kExitDegraded = 1;
 constexpr int kExitUnknownMember = 4;
 constexpr int kExitUsage = 64;
 
-// `tell` passes an operator's command to the agent.
+// Passes an operator's command to the agent.
+using TellAgent = std::function<void(supervisor::OperatorCommand)>;
+
 StatusReply answer(const StatusRequest& request, const supervisor::NodeStatus& snapshot,
-                   const Signing& verifier,
-                   const std::function<void(supervisor::OperatorCommand)>& tell);
+                   const Signing& verifier, const TellAgent& tell);
 // The answer while no agent runs yet. `why` says what the daemon waits for.
 StatusReply answer_while_starting(const StatusRequest& request, const std::string& app,
                                   const std::string& why);

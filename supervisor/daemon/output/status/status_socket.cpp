@@ -80,7 +80,7 @@ StatusSocket::~StatusSocket() {
 std::vector<pollfd> StatusSocket::waits() const {
   std::vector<pollfd> waits = {{fd_.get(), POLLIN, 0}};
   for (const auto& [fd, client] : clients_)
-    waits.push_back({fd, static_cast<short>(client.answered ? POLLOUT : POLLIN), 0});
+    waits.push_back({fd, static_cast<short>(client.out.empty() ? POLLIN : POLLOUT), 0});
   return waits;
 }
 
@@ -94,7 +94,9 @@ TimePoint StatusSocket::next_deadline() const {
 void StatusSocket::drive(TimePoint now) {
   accept_all(now);
   for (auto it = clients_.begin(); it != clients_.end();) {
-    const bool stays = now < it->second.deadline && progress(it->first, it->second);
+    auto& [fd, client] = *it;
+    const bool stays = now < client.deadline &&
+                       (client.out.empty() ? read_some(fd, client) : write_some(fd, client));
     it = stays ? std::next(it) : clients_.erase(it);
   }
 }
@@ -107,14 +109,8 @@ void StatusSocket::accept_all(TimePoint now) {
     if (clients_.size() >= kMaxClients)
       clients_.erase(std::ranges::min_element(
           clients_, {}, [](const auto& each) { return each.second.deadline; }));
-    clients_[fd] = Client{Descriptor(fd), now + kClientDeadline, {}, {}, 0, false};
+    clients_[fd] = Client{Descriptor(fd), now + kClientDeadline};
   }
-}
-
-bool StatusSocket::progress(int fd, Client& client) {
-  if (!client.answered && !read_some(fd, client))
-    return false;
-  return !client.answered || write_some(fd, client);
 }
 
 bool StatusSocket::read_some(int fd, Client& client) {
@@ -139,17 +135,15 @@ bool StatusSocket::read_some(int fd, Client& client) {
   if (reply.body.size() > kMaxReplyBytes / 2)
     reply = {64, "The answer would be larger than 4 MB.\n"};  // escaping can double it
   client.out = to_line(reply);
-  client.answered = true;
-  return true;
+  return write_some(fd, client);
 }
 
 bool StatusSocket::write_some(int fd, Client& client) {
-  const ssize_t n = ::send(fd, client.out.data() + client.written,
-                           client.out.size() - client.written, MSG_NOSIGNAL);
+  const ssize_t n = ::send(fd, client.out.data(), client.out.size(), MSG_NOSIGNAL);
   if (n < 0)
     return would_block();
-  client.written += static_cast<std::size_t>(n);
-  return client.written < client.out.size();
+  client.out.erase(0, static_cast<std::size_t>(n));
+  return !client.out.empty();
 }
 
 }  // namespace fluxpg::daemon

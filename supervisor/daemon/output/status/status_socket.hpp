@@ -43,15 +43,13 @@ class StatusSocket {
   struct Client {
     Descriptor socket;
     TimePoint deadline;
-    std::string in;
-    std::string out;
-    std::size_t written = 0;
-    bool answered = false;
+    std::string in = {};
+    std::string out = {};  // the rest of the answer; empty: the request is not complete yet
   };
   StatusSocket(Descriptor fd, std::string path, Handler handler)
       : fd_(std::move(fd)), path_(std::move(path)), handler_(std::move(handler)) {}
   void accept_all(TimePoint now);
-  bool progress(int fd, Client& client);  // false: close the connection
+  // These two return false if the connection is to be closed.
   bool read_some(int fd, Client& client);
   bool write_some(int fd, Client& client);
 
