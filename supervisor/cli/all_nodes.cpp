@@ -1,8 +1,8 @@
 #include "supervisor/cli/all_nodes.hpp"
 
 #include <algorithm>
-#include <sstream>
 
+#include "base/text.hpp"
 #include "supervisor/cli/connection.hpp"
 
 namespace fluxpg::cli {
@@ -19,12 +19,9 @@ Expected<std::vector<Endpoint>, Failure> seeds_of(const Target& target) {
     return std::vector<Endpoint>{{"this node", 0}};
   if (target.connect.empty())
     return find_daemons("", target.app, target.gossip_port);
-  std::string hosts = target.connect;
-  std::ranges::replace(hosts, ',', ' ');
-  std::istringstream words(hosts);
   std::vector<Endpoint> seeds;
   Failure failure{kExitUsage, "--connect needs HOST or HOST:PORT."};
-  for (std::string host; words >> host;) {
+  for (const std::string& host : words_of(target.connect, ", \t\r\n")) {
     const auto found = find_host(host, target.gossip_port);
     if (!found && found.error().exit == kExitUsage)
       return unexpected(found.error());
@@ -45,21 +42,21 @@ bool has_ended(const std::future<T>& work) {
 
 }  // namespace
 
-Expected<std::unique_ptr<AllNodes>, Failure> AllNodes::open(const Target& target) {
+Expected<AllNodes, Failure> AllNodes::open(const Target& target) {
   auto seeds = seeds_of(target);
   if (!seeds)
     return unexpected(seeds.error());
   const auto keys = find_keys(target.app);
   if (!keys && target.socket.empty())
     return unexpected(keys.error());
-  std::unique_ptr<AllNodes> nodes(new AllNodes(target));
-  nodes->roster_.seed(std::move(*seeds));
+  AllNodes nodes(target);
+  nodes.roster_.seed(std::move(*seeds));
   if (!keys)
-    nodes->no_keys_ = keys.error().sentence;
+    nodes.no_keys_ = keys.error().sentence;
   const Duration patience =
       target.socket.empty() && target.connect.empty() ? kPatienceOnFlux : kShortPatience;
-  nodes->client_ = std::make_unique<GossipClient>(keys.value_or(std::vector<net::CurveKeys>{}),
-                                                  target.app, patience);
+  nodes.client_ = std::make_unique<GossipClient>(keys.value_or(std::vector<net::CurveKeys>{}),
+                                                 target.app, patience);
   return nodes;
 }
 
@@ -73,14 +70,13 @@ void AllNodes::send(const Endpoint& to, const daemon::StatusRequest& request) {
     return;
   if (to.port == 0) {
     local_.push_back(std::async(std::launch::async, [socket = target_.socket, to, request] {
-      Answer answer{to, std::nullopt, "", request};
-      answer.reply = cli::ask(socket, request, answer.why);
-      return answer;
+      const TimePoint asked = boot_now();
+      return Answer{to, cli::ask(socket, request), request, asked};
     }));
   } else if (!no_keys_.empty()) {
     local_.push_back(
         std::async(std::launch::deferred,
-                   [answer = Answer{to, std::nullopt, no_keys_, request}] { return answer; }));
+                   [answer = Answer{to, unexpected(no_keys_), request}] { return answer; }));
   } else {
     client_->send(to, request);
   }

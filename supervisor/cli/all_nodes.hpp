@@ -32,7 +32,7 @@ class AllNodes {
  public:
   // Finds the keys and the first addresses. On a node, a missing secret is no error: only that
   // node's daemon answers then.
-  static Expected<std::unique_ptr<AllNodes>, Failure> open(const Target& target);
+  static Expected<AllNodes, Failure> open(const Target& target);
 
   // Waits until each node has answered or failed, which takes seconds if one is silent. Returns one
   // entry per node, sorted by name.

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstring>
 
+#include "base/descriptor.hpp"
 #include "supervisor/cli/environment.hpp"
 
 namespace fluxpg::cli {
@@ -27,15 +28,16 @@ bool ready(int fd, short events, Clock::time_point until) {
   return left > 0 && ::poll(&wait, 1, static_cast<int>(left)) == 1;
 }
 
-bool connect_to(int fd, const std::string& path) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof(address.sun_path)) {
-    errno = ENAMETOOLONG;
-    return false;
-  }
-  std::copy(path.begin(), path.end(), address.sun_path);
-  return ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
+// The error is an errno.
+Expected<Descriptor, int> connect_to(const std::string& path) {
+  sockaddr_un address{AF_UNIX, {}};
+  if (path.size() >= sizeof(address.sun_path))
+    return unexpected(ENAMETOOLONG);
+  std::ranges::copy(path, address.sun_path);
+  Descriptor fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!fd || ::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0)
+    return unexpected(errno);
+  return fd;
 }
 
 bool send_all(int fd, const std::string& line, Clock::time_point until) {
@@ -51,70 +53,59 @@ bool send_all(int fd, const std::string& line, Clock::time_point until) {
   return true;
 }
 
-std::string read_all(int fd, Clock::time_point until) {
-  std::string line;
-  std::array<char, 65536> buffer;
-  while (line.size() <= daemon::kMaxReplyBytes && (line.empty() || line.back() != '\n') &&
-         ready(fd, POLLIN, until)) {
-    const ssize_t n = ::read(fd, buffer.data(), buffer.size());
-    if (n <= 0)
-      break;
-    line.append(buffer.data(), static_cast<std::size_t>(n));
-  }
-  return line;
-}
+struct Received {
+  std::string bytes;
+  int error = 0;  // the errno that has cut them off
+};
 
-Expected<std::string, int> read_until_closed(int fd, Clock::time_point until) {
+// Reads until the other side closes the connection, or has sent `one_line`.
+Received receive(int fd, Clock::time_point until, bool one_line) {
   std::string all;
   std::array<char, 65536> buffer;
   while (all.size() <= daemon::kMaxReplyBytes) {
     if (!ready(fd, POLLIN, until))
-      return unexpected(ETIMEDOUT);
+      return {all, ETIMEDOUT};
     const ssize_t n = ::read(fd, buffer.data(), buffer.size());
     if (n < 0)
-      return unexpected(errno);
-    if (n == 0)
-      return all;
+      return {std::move(all), errno};
     all.append(buffer.data(), static_cast<std::size_t>(n));
+    if (n == 0 || (one_line && all.ends_with('\n')))
+      return {all};
   }
-  return unexpected(EMSGSIZE);
+  return {all, EMSGSIZE};
 }
 
 }  // namespace
 
-std::optional<daemon::StatusReply> ask(const std::string& socket,
-                                       const daemon::StatusRequest& request, std::string& why) {
+Reply ask(const std::string& socket, const daemon::StatusRequest& request) {
   const auto until = Clock::now() + kPatience;
-  const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  std::optional<daemon::StatusReply> reply;
-  if (fd < 0 || !connect_to(fd, socket)) {
-    why = "fluxpgd cannot be reached on " + socket + ": " + std::strerror(errno) + ".";
+  const auto fd = connect_to(socket);
+  if (!fd) {
     if (const std::string fault = settings_fault(); !fault.empty())
-      why = "fluxpgd cannot start: " + fault;
-  } else if (std::string line;
-             send_all(fd, to_line(request), until) && !(line = read_all(fd, until)).empty()) {
-    if (line.back() == '\n')
-      line.pop_back();
-    reply = daemon::reply_from_line(line);
-    if (!reply)
-      why = "fluxpgd's answer on " + socket + " is cut off or not understood.";
-  } else {
-    why = "fluxpgd does not answer on " + socket + " within two seconds.";
+      return unexpected("fluxpgd cannot start: " + fault);
+    return unexpected("fluxpgd cannot be reached on " + socket + ": " + std::strerror(fd.error()) +
+                      ".");
   }
-  if (fd >= 0)
-    ::close(fd);
-  return reply;
+  const bool is_sent = send_all(fd->get(), to_line(request), until);
+  const std::string line = is_sent ? receive(fd->get(), until, /*one_line=*/true).bytes : "";
+  if (line.empty())
+    return unexpected("fluxpgd does not answer on " + socket + " within two seconds.");
+  if (const auto reply = daemon::reply_from_line(line))
+    return *reply;
+  return unexpected("fluxpgd's answer on " + socket + " is cut off or not understood.");
 }
 
 Expected<std::string, int> ask_console(const std::string& socket, const std::string& line) {
   const auto until = Clock::now() + kPatience;
-  const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  if (fd < 0)
+  const auto fd = connect_to(socket);
+  if (!fd)
+    return unexpected(fd.error());
+  if (!send_all(fd->get(), line, until))
     return unexpected(errno);
-  const bool is_sent = connect_to(fd, socket) && send_all(fd, line, until);
-  Expected<std::string, int> answer = is_sent ? read_until_closed(fd, until) : unexpected(errno);
-  ::close(fd);
-  return answer;
+  const Received answer = receive(fd->get(), until, /*one_line=*/false);
+  if (answer.error != 0)
+    return unexpected(answer.error);
+  return answer.bytes;
 }
 
 }  // namespace fluxpg::cli

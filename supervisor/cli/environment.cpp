@@ -20,10 +20,6 @@ daemon::Environment own_environment() {
 
 }  // namespace
 
-void clean_environment() {
-  daemon::clean_own_environment();
-}
-
 std::string credential_fault() {
   for (const char* name :
        {"CLUSTER_READER_KEY", "CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD"}) {

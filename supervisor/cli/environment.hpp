@@ -6,8 +6,6 @@
 
 namespace fluxpg::cli {
 
-// Call it before anything reads a variable.
-void clean_environment();
 // Why the file of a credential cannot be used; empty: no such fault.
 std::string credential_fault();
 // In a node: why fluxpgd refuses its settings. Otherwise empty.

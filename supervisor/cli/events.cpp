@@ -1,7 +1,6 @@
 #include "supervisor/cli/events.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cstdlib>
 #include <map>
 #include <set>
@@ -10,14 +9,6 @@
 #include "supervisor/daemon/os/plain_text.hpp"
 
 namespace fluxpg::cli {
-
-namespace {
-
-std::int64_t readers_time_ms() {
-  return to_ms(std::chrono::system_clock::now().time_since_epoch());
-}
-
-}  // namespace
 
 std::optional<Duration> age_from_text(std::string_view text) {
   const std::map<std::string_view, std::uint64_t> units{{"s", 1},    {"m", 60},     {"min", 60},
@@ -42,24 +33,22 @@ int show_events(const Target& target, const std::string& since, bool json) {
   if (!age)
     return fail(
         {kExitUsage, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d."});
-  const auto nodes = AllNodes::open(target);
+  auto nodes = AllNodes::open(target);
   if (!nodes)
     return fail(nodes.error());
   daemon::timeline::Timeline merged(*age);
   std::string missing;
   bool any = false;
-  for (const NodeAnswer& answer : (*nodes)->ask(merged.request())) {
-    const bool taken =
-        answer.reply &&
-        merged.take(*answer.reply, readers_time_ms() - to_ms(boot_now() - answer.arrived));
+  for (const NodeAnswer& answer : nodes->ask(merged.request())) {
+    const bool taken = answer.reply && merged.take(*answer.reply, answer.arrived_ms());
     if (!taken)
       missing += daemon::plain_text("The journal of " + answer.name + " is missing. " +
-                                        (answer.reply ? answer.reply->body : answer.why),
+                                        (answer.reply ? answer.reply->body : answer.reply.error()),
                                     500) +
                  "\n";
     any = any || taken;
   }
-  for (const std::string& name : (*nodes)->roster().without_address())
+  for (const std::string& name : nodes->roster().without_address())
     missing += "The journal of " + daemon::plain_text(name, 64) +
                " is missing. No node that answers hears it.\n";
   const std::string text = json ? merged.json() : merged.text();
@@ -73,10 +62,9 @@ std::vector<std::string> JournalNews::fetch(const Ask& ask) {
   static const std::set<std::string> kInViews{"alive",   "dead",    "replica",   "primary", "join",
                                               "removal", "cluster", "evictions", "health"};
   if (began_ms_ == 0)
-    began_ms_ = readers_time_ms();
-  std::string why;
-  const auto reply = ask(timeline_.request(), why);
-  if (!reply || !timeline_.take(*reply, readers_time_ms()))
+    began_ms_ = unix_ms(wall_now());
+  const Reply reply = ask(timeline_.request());
+  if (!reply || !timeline_.take(*reply, unix_ms(wall_now())))
     return {};
   std::vector<std::string> texts;
   std::vector<daemon::timeline::Event> current;

@@ -1,8 +1,6 @@
 #include "supervisor/cli/exporter.hpp"
 
 #include <algorithm>
-#include <csignal>
-#include <cstdlib>
 #include <map>
 #include <sstream>
 
@@ -36,10 +34,10 @@ void tell_silent_nodes(const std::vector<NodeAnswer>& answers, std::set<std::str
       silent.insert(answer.name);
     if (before.contains(answer.name) == silent.contains(answer.name))
       continue;
-    print(stderr, answer.name + (has_metrics(answer)
-                                     ? " answers again."
-                                     : " sends no metrics: " +
-                                           (answer.reply ? answer.reply->body : answer.why)));
+    print(stderr, answer.name + (has_metrics(answer) ? " answers again."
+                                                     : " sends no metrics: " +
+                                                           (answer.reply ? answer.reply->body
+                                                                         : answer.reply.error())));
   }
 }
 
@@ -83,14 +81,13 @@ Failure export_metrics(const Target& target, const std::string& listen) {
   if (!server)
     return {kExitUsage,
             "fluxpgctl cannot listen on " + to_text(*where) + ": " + server.error() + "."};
-  const auto nodes = AllNodes::open(target);
+  auto nodes = AllNodes::open(target);
   if (!nodes)
     return nodes.error();
-  for (const int signal : {SIGINT, SIGTERM})
-    std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
+  exit_on_signals();
   std::set<std::string> silent;
   const auto ask_all = [&] {
-    const std::vector<NodeAnswer> answers = (*nodes)->ask({"metrics", {}});
+    const std::vector<NodeAnswer> answers = nodes->ask({"metrics", {}});
     tell_silent_nodes(answers, silent);
     return merged_metrics(answers);
   };

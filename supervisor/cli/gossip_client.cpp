@@ -29,6 +29,10 @@ TimePoint boot_now() {
   return TimePoint(seconds(t.tv_sec) + Duration(t.tv_nsec));
 }
 
+WallPoint wall_now() {
+  return WallPoint(std::chrono::system_clock::now().time_since_epoch());
+}
+
 GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app, Duration patience)
     : app_(std::move(app)),
       patience_(patience),
@@ -77,7 +81,7 @@ std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons,
     }
   } while (answers.size() < enough && !waiting.empty());
   for (const Endpoint& at : waiting) {
-    failures.push_back({at, std::nullopt, why_silent(*daemons_.at(at), at), request});
+    failures.push_back({at, unexpected(why_silent(*daemons_.at(at), at)), request});
     daemons_.erase(at);
   }
   answers.insert(answers.end(), failures.begin(), failures.end());
@@ -101,10 +105,10 @@ bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
     question.heard = boot_now();
     if (line->following > 0 && question.text.size() <= daemon::kMaxReplyBytes)
       continue;
-    Answer answer{at, daemon::reply_from_line(question.text), "", question.request};
-    if (!answer.reply)
-      answer.why = "The answer of " + to_text(at) + " is cut off or not understood.";
-    ended_.push_back(std::move(answer));
+    Reply reply = unexpected("The answer of " + to_text(at) + " is cut off or not understood.");
+    if (auto understood = daemon::reply_from_line(question.text))
+      reply = std::move(*understood);
+    ended_.push_back({at, std::move(reply), question.request});
     daemon.open.erase(line->question);
   }
   const std::string why = fault(daemon, at, news);
@@ -112,7 +116,7 @@ bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
     return true;
   const bool is_of_other_secret = daemon.counters.handshake_failed >= config_.keys.size();
   for (const auto& [nonce, question] : daemon.open)
-    ended_.push_back({at, std::nullopt, why, question.request, boot_now(), is_of_other_secret});
+    ended_.push_back({at, unexpected(why), question.request, boot_now(), is_of_other_secret});
   return false;
 }
 

@@ -4,7 +4,6 @@
 
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,20 +11,23 @@
 #include "base/expected.hpp"
 #include "base/random.hpp"
 #include "gossip/net/peer.hpp"
-#include "supervisor/daemon/output/status/status_protocol.hpp"
+#include "supervisor/cli/connection.hpp"
 
 namespace fluxpg::cli {
 
 TimePoint boot_now();
+WallPoint wall_now();
 
-// The answer of one daemon. Without one, `why` says in one sentence what went wrong.
+// The answer of one daemon.
 struct Answer {
   Endpoint from;
-  std::optional<daemon::StatusReply> reply;
-  std::string why;
+  Reply reply = unexpected("");
   daemon::StatusRequest request = {};  // what was asked
   TimePoint arrived = boot_now();
   bool is_of_other_secret = false;  // the handshake has failed with each key
+
+  // As unix time.
+  std::int64_t arrived_ms() const { return unix_ms(wall_now() - (boot_now() - arrived)); }
 };
 
 // With a silent node, fluxpgctl must end within 2 s, and deriving the keys takes a part of that.

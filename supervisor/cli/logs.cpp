@@ -86,8 +86,7 @@ int show_logs(const LogsRequest& request) {
 
   std::vector<LogLine> lines =
       new_lines(logs, request.since.empty() ? kBytesForLastLines : kBytesOfAllFiles);
-  const std::int64_t from_ms =
-      to_ms(std::chrono::system_clock::now().time_since_epoch()) - to_ms(*age);
+  const std::int64_t from_ms = unix_ms(wall_now()) - to_ms(*age);
   std::erase_if(lines, [from_ms](const LogLine& line) { return line.at_ms < from_ms; });
   if (request.since.empty() && lines.size() > kLastLogLines)
     lines.erase(lines.begin(), lines.end() - kLastLogLines);

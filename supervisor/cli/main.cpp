@@ -13,7 +13,6 @@
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/doctor.hpp"
-#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/exporter.hpp"
 #include "supervisor/cli/global_options.hpp"
@@ -25,6 +24,7 @@
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/ui/ui.hpp"
 #include "supervisor/cli/verbs.hpp"
+#include "supervisor/daemon/config/variables.hpp"
 
 namespace fluxpg::cli {
 namespace {
@@ -414,16 +414,14 @@ int run_remote(const Options& o) {
     if (const auto exit = confirm(*remote, request, o.yes || request.verb == "alert"))
       return *exit;
   }
-  return run([&](const StatusRequest& asked, std::string& why) { return remote->ask(asked, why); },
-             request);
+  return run([&](const StatusRequest& asked) { return remote->ask(asked); }, request);
 }
 
 // Asks the daemon on this machine first. Its answer has the addresses of the others.
 int compare_all_from_here(const Ask& ask, const Options& o) {
-  std::string why;
-  const auto reply = ask(status_as_json(), why);
+  const Reply reply = ask(status_as_json());
   if (!reply)
-    return fail({kExitUnreachable, why});
+    return fail({kExitUnreachable, reply.error()});
   Survey known;
   known.add(*reply);
   if (known.views.empty())
@@ -439,7 +437,7 @@ int compare_all_from_here(const Ask& ask, const Options& o) {
 
 int main(int argc, char** argv) {
   using namespace fluxpg::cli;
-  clean_environment();
+  fluxpg::daemon::clean_own_environment();  // before anything reads a variable
   // The parser would take psql's -h for its own.
   if (argc > 1 && std::string_view(argv[1]) == "psql")
     return run_psql({argv + 2, argv + argc});
@@ -490,8 +488,6 @@ int main(int argc, char** argv) {
     return show_events(options.target(), options.argument, options.request.json);
   if (options.is_remote())
     return run_remote(options);
-  const Ask ask = [&](const fluxpg::daemon::StatusRequest& request, std::string& why) {
-    return fluxpg::cli::ask(options.socket, request, why);
-  };
+  const Ask ask = std::bind_front(fluxpg::cli::ask, options.socket);
   return options.all ? compare_all_from_here(ask, options) : run(ask, options.request);
 }

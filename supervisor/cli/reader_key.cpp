@@ -16,8 +16,7 @@ std::string app_that_answers(AllNodes& nodes) {
   nodes.send(status_as_json());
   while (waiting > 0 && boot_now() < until) {
     for (const NodeAnswer& answer : nodes.collect(seconds(1))) {
-      const auto view = answer.reply ? view_from_json(answer.reply->body) : std::nullopt;
-      if (view)
+      if (const auto view = view_in(answer.reply))
         return view->app;
       --waiting;
     }
@@ -45,10 +44,10 @@ std::optional<Failure> other_app_of_key(const Target& target) {
   const char* key = std::getenv("CLUSTER_READER_KEY");
   if (key == nullptr || *key == '\0')
     return std::nullopt;
-  const auto nodes = AllNodes::open(target);
+  auto nodes = AllNodes::open(target);
   if (!nodes)
     return nodes.error();
-  const std::string app = app_that_answers(**nodes);
+  const std::string app = app_that_answers(*nodes);
   if (app.empty() || app == target.app)
     return std::nullopt;
   return Failure{kExitUsage, "CLUSTER_READER_KEY and the node that answers belong to the app " +

@@ -7,7 +7,6 @@
 #include <array>
 #include <cstdlib>
 #include <set>
-#include <sstream>
 
 #include "base/ids.hpp"
 #include "base/text.hpp"
@@ -173,10 +172,15 @@ Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
 }
 
 daemon::StatusRequest status_as_json() {
-  daemon::StatusRequest request;
-  request.verb = "status";
-  request.json = true;
-  return request;
+  return {.verb = "status", .args = {}, .json = true};
+}
+
+Expected<View, std::string> view_in(const Reply& reply, const std::string& unreadable) {
+  if (!reply)
+    return unexpected(reply.error());
+  if (auto view = view_from_json(reply->body))
+    return std::move(*view);
+  return unexpected(unreadable);
 }
 
 Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app,
@@ -188,8 +192,7 @@ Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std:
                 std::move(daemons));
 }
 
-std::optional<daemon::StatusReply> Remote::ask(const daemon::StatusRequest& request,
-                                               std::string& why) {
+Reply Remote::ask(const daemon::StatusRequest& request) {
   const bool known = asked_.port != 0;
   auto answers = client_->ask(known ? std::vector<Endpoint>{asked_} : daemons_, request, 1);
   if (!answers.front().reply && known) {
@@ -198,16 +201,15 @@ std::optional<daemon::StatusReply> Remote::ask(const daemon::StatusRequest& requ
     if (!others.empty())
       answers = client_->ask(others, request, 1);
   }
-  why = answers.front().why;
-  if (!answers.front().reply)
-    return std::nullopt;
-  asked_ = answers.front().from;
+  const Answer& first = answers.front();
+  if (!first.reply)
+    return first.reply;
+  asked_ = first.from;
   // The status lists all daemons. If this one becomes silent, the next request goes to the others.
-  const auto view =
-      request == status_as_json() ? view_from_json(answers.front().reply->body) : std::nullopt;
+  const auto view = request == status_as_json() ? view_from_json(first.reply->body) : std::nullopt;
   if (view && !view->others({}).empty())
     daemons_ = view->others({});
-  return answers.front().reply;
+  return first.reply;
 }
 
 void Survey::add(const daemon::StatusReply& reply) {
@@ -228,8 +230,8 @@ Survey Remote::survey(Survey known) {
     for (const Answer& answer : client_->ask(next, status_as_json(), next.size())) {
       if (answer.reply)
         known.add(*answer.reply);
-      if (!answer.reply)
-        known.silent.push_back(answer.why);
+      else
+        known.silent.push_back(answer.reply.error());
     }
     next.clear();
     for (const View& view : known.views) {

@@ -58,7 +58,7 @@ class Remote {
 
   // Asks the daemon that answered last. If it is silent, asks all others, and returns the first
   // answer.
-  std::optional<daemon::StatusReply> ask(const daemon::StatusRequest& request, std::string& why);
+  Reply ask(const daemon::StatusRequest& request);
   const Endpoint& asked() const { return asked_; }
   // Restricts later requests to the daemon that answered last.
   void stay() { daemons_ = {asked_}; }
@@ -78,5 +78,7 @@ class Remote {
 
 // The request for the status as JSON.
 daemon::StatusRequest status_as_json();
+// Reads the reply to it. `unreadable` is the error for a reply that is no status.
+Expected<View, std::string> view_in(const Reply& reply, const std::string& unreadable = "");
 
 }  // namespace fluxpg::cli

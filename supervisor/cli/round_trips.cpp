@@ -60,13 +60,10 @@ Expected<std::string, Failure> list_round_trips(const Ask& ask,
           Failure{kExitUsage,
                   "--from-now takes a time of at most 4m, such as 30s, or counts until Ctrl-C."});
   }
-  std::string why;
-  const auto reply = ask(status_as_json(), why);
-  const auto view = reply ? view_from_json(reply->body) : std::nullopt;
+  const auto view =
+      view_in(ask(status_as_json()), "fluxpgd has no status yet; try again when it has started.");
   if (!view)
-    return unexpected(
-        Failure{kExitUnreachable,
-                reply ? "fluxpgd has no status yet; try again when it has started." : why});
+    return unexpected(Failure{kExitUnreachable, view.error()});
 
   const auto only_note = [&](const std::string& note) {
     return daemon::render_crossings({view->self, {}, note}, request);

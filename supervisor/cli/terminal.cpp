@@ -4,6 +4,8 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <csignal>
+#include <cstdlib>
 #include <memory>
 
 namespace fluxpg::cli {
@@ -47,6 +49,11 @@ void print(std::FILE* to, const std::string& text) {
   if (!text.empty() && text.back() != '\n')
     std::fputc('\n', to);
   std::fflush(to);
+}
+
+void exit_on_signals() {
+  for (const int signal : {SIGINT, SIGTERM})
+    std::signal(signal, [](int) { std::_Exit(0); });
 }
 
 std::optional<std::string> ask_secret(const std::string& question) {

@@ -1,15 +1,14 @@
 #include "supervisor/cli/verbs.hpp"
 
 #include <sys/ioctl.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <thread>
 
+#include "base/day.hpp"
 #include "base/text.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/terminal.hpp"
@@ -20,16 +19,8 @@ namespace {
 
 using daemon::StatusRequest;
 
-std::string now_utc() {
-  const std::time_t now = ::time(nullptr);
-  tm parts{};
-  ::gmtime_r(&now, &parts);
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
-}
-
 void tell(const std::string& event) {
-  print(stdout, now_utc() + "  " + event);
+  print(stdout, utc_text(wall_now(), "%FT%TZ") + "  " + event);
 }
 
 }  // namespace
@@ -44,10 +35,9 @@ void look_at_terminal(StatusRequest& request) {
 }
 
 int once(const Ask& ask, const StatusRequest& request) {
-  std::string why;
-  const auto reply = ask(request, why);
+  const Reply reply = ask(request);
   if (!reply)
-    return fail({kExitUnreachable, why});
+    return fail({kExitUnreachable, reply.error()});
   print(reply->exit >= 4 ? stderr : stdout, reply->body);
   return reply->exit;
 }
@@ -61,13 +51,12 @@ int follow(const Ask& ask, StatusRequest request) {
   std::string before;
   int silent = 0;
   while (true) {
-    std::string why;
-    const auto reply = ask(request, why);
+    const Reply reply = ask(request);
     if (!reply && !began)
-      return fail({kExitUnreachable, why});
+      return fail({kExitUnreachable, reply.error()});
     silent = reply ? 0 : silent + 1;
     if (silent >= kMostMissedAnswers)
-      return fail({kExitUnreachable, why + goes_on});
+      return fail({kExitUnreachable, reply.error() + goes_on});
     if (reply) {
       const bool over = reply->exit != daemon::kUnderWay;
       // As JSON, only the result is printed, so that the output is one object.
@@ -88,19 +77,16 @@ int watch(const Ask& ask, bool json) {
   JournalNews journal;
   bool silent = false;
   while (true) {
-    std::string why;
-    const auto reply = ask(status_as_json(), why);
-    const auto view = reply ? view_from_json(reply->body) : std::nullopt;
+    const Reply reply = ask(status_as_json());
+    const auto view = view_in(
+        reply, before ? "" : "fluxpgd's status is not understood: its version is another one.");
     if (!view) {
-      if (!before) {  // no request has worked so far
-        return fail(
-            {kExitUnreachable,
-             reply ? "fluxpgd's status is not understood: its version is another one." : why});
-      }
+      if (!before)  // no request has worked so far
+        return fail({kExitUnreachable, view.error()});
       if (!silent && json)
-        print(stderr, why);
+        print(stderr, view.error());
       if (!silent && !json)
-        tell(why);
+        tell(view.error());
       silent = true;
     } else {
       std::vector<std::string> events =
@@ -109,15 +95,13 @@ int watch(const Ask& ask, bool json) {
         events.push_back("as seen by " + view->self);
       if (json && !events.empty())
         print(stdout, reply->body);
-      for (const std::string& event : events) {
-        if (!json)
-          tell(event);
-      }
-      if (!json)
+      if (!json) {
+        std::ranges::for_each(events, tell);
         std::ranges::for_each(journal.fetch(ask), tell);
+      }
       if (std::ferror(stdout) != 0)
         return 0;  // the reader of the pipe has ended
-      before = view;
+      before = *view;
       silent = false;
     }
     std::this_thread::sleep_for(std::chrono::seconds(1));
@@ -138,12 +122,11 @@ int compare_all(const Survey& survey, bool json) {
 }
 
 std::optional<int> confirm(Remote& remote, const StatusRequest& change, bool yes) {
-  std::string why;
-  const auto reply = remote.ask(status_as_json(), why);
-  const auto view = reply ? view_from_json(reply->body) : std::nullopt;
+  const Reply reply = remote.ask(status_as_json());
+  const auto view =
+      view_in(reply, "The status of " + to_text(remote.asked()) + " is not understood.");
   if (!view)
-    return fail({kExitUnreachable,
-                 reply ? "The status of " + to_text(remote.asked()) + " is not understood." : why});
+    return fail({kExitUnreachable, view.error()});
   remote.stay();
   std::string what = change.verb;
   for (const std::string& word : change.args)

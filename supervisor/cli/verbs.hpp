@@ -9,9 +9,8 @@
 
 namespace fluxpg::cli {
 
-// Sends a request to a daemon. Without an answer, `why` says in one sentence what is wrong.
-using Ask = std::function<std::optional<daemon::StatusReply>(const daemon::StatusRequest&,
-                                                             std::string& why)>;
+// Sends a request to a daemon.
+using Ask = std::function<Reply(const daemon::StatusRequest&)>;
 
 // Sets the request's width and colors, if standard output is a terminal.
 void look_at_terminal(daemon::StatusRequest& request);

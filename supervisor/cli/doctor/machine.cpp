@@ -156,14 +156,13 @@ void check_backups(const Tell& tell) {
 }
 
 void check_daemon(const std::string& socket, const Tell& tell) {
-  std::string why;
-  auto reply = cli::ask(socket, cli::status_as_json(), why);
+  cli::Reply reply = cli::ask(socket, cli::status_as_json());
   // A busy daemon may need longer than one question waits.
   if (!reply)
-    reply = cli::ask(socket, cli::status_as_json(), why);
+    reply = cli::ask(socket, cli::status_as_json());
   const nlohmann::json status = nlohmann::json::parse(reply ? reply->body : "", nullptr, false);
   if (!status.is_object())
-    return tell(silence_of_daemon(why));
+    return tell(silence_of_daemon(reply.error_or("")));
   tell({Check::kDaemon, Outcome::kOk, "fluxpgd answers"});
 
   const bool is_healthy = daemon::text_at(status, "health") == "healthy";

@@ -24,9 +24,8 @@ using Addresses = std::set<std::string>;
 
 // With NODES, the daemon finds its entry with the help of the others, so only it knows.
 std::string address_in_nodes(const daemon::Settings& settings, const Tell& tell) {
-  std::string why;
-  const auto reply = cli::ask(settings.status_socket, cli::status_as_json(), why);
-  const auto view = reply ? cli::view_from_json(reply->body) : std::nullopt;
+  const cli::Reply reply = cli::ask(settings.status_socket, cli::status_as_json());
+  const auto view = cli::view_in(reply);
   for (const cli::Member& member : view ? view->members : std::vector<cli::Member>()) {
     const auto endpoint = endpoint_from_text(member.address);
     if (member.name != view->self || !endpoint)

@@ -1,7 +1,6 @@
 #include "supervisor/cli/doctor/peers.hpp"
 
 #include <future>
-#include <nlohmann/json.hpp>
 
 #include "base/tcp_probe.hpp"
 #include "base/text.hpp"
@@ -43,19 +42,6 @@ struct DaemonAnswer {
   std::optional<Duration> clock_ahead;
 };
 
-std::optional<Duration> lead_of_clock(const cli::Answer& answer) {
-  daemon::timeline::Timeline journal;
-  const Duration arrived =
-      std::chrono::system_clock::now().time_since_epoch() - (cli::boot_now() - answer.arrived);
-  if (!journal.take(*answer.reply, to_ms(arrived)))
-    return std::nullopt;
-  return seconds(nlohmann::json::parse(journal.json())
-                     .at("journals")
-                     .at(0)
-                     .at("clock_ahead_seconds")
-                     .get<std::int64_t>());
-}
-
 std::map<std::string, DaemonAnswer> ask_daemons(const daemon::Settings& settings,
                                                 const std::vector<std::string>& addresses) {
   std::vector<net::CurveKeys> keys;
@@ -80,11 +66,13 @@ std::map<std::string, DaemonAnswer> ask_daemons(const daemon::Settings& settings
       DaemonAnswer& peer = peers[answer.from.address];
       peer.accepts_secret = peer.accepts_secret || answer.reply;
       peer.has_other_secret = peer.has_other_secret || answer.is_of_other_secret;
-      peer.silence = answer.why;
+      peer.silence = answer.reply.error_or("");
       if (answer.reply && answer.request.verb == "status")
         peer.view = cli::view_from_json(answer.reply->body);
-      if (answer.reply && answer.request.verb != "status")
-        peer.clock_ahead = lead_of_clock(answer);
+      daemon::timeline::Timeline journal;
+      if (answer.reply && answer.request.verb != "status" &&
+          journal.take(*answer.reply, answer.arrived_ms()))
+        peer.clock_ahead = journal.clock_ahead();
     }
   }
   return peers;
@@ -204,7 +192,10 @@ void check_peers(daemon::Settings settings, const std::vector<std::string>& addr
     if (!peer.clock_ahead)
       continue;
     const Finding finding = judge_clock(address, *peer.clock_ahead);
-    finding.outcome == Outcome::kOk ? agreeing.push_back(address) : tell(finding);
+    if (finding.outcome == Outcome::kOk)
+      agreeing.push_back(address);
+    else
+      tell(finding);
   }
   if (!agreeing.empty())
     tell(judge_clock(joined(agreeing, ", "), {}));

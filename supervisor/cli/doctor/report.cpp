@@ -71,8 +71,7 @@ Section names_of_variables(const daemon::Variables& variables, bool are_valid) {
 }
 
 Section outline_of_status(const std::string& socket) {
-  std::string why;
-  const auto reply = cli::ask(socket, cli::status_as_json(), why);
+  const cli::Reply reply = cli::ask(socket, cli::status_as_json());
   const nlohmann::json status = nlohmann::json::parse(reply ? reply->body : "", nullptr, false);
   if (!status.is_object())
     return {"Status", {"fluxpgd does not answer"}};
@@ -94,9 +93,8 @@ Section outline_of_status(const std::string& socket) {
 
 Section outline_of_events(const std::string& socket) {
   daemon::timeline::Timeline journal;
-  std::string why;
-  if (const auto reply = cli::ask(socket, journal.request(), why))
-    journal.take(*reply, to_ms(std::chrono::system_clock::now().time_since_epoch()));
+  if (const cli::Reply reply = cli::ask(socket, journal.request()))
+    journal.take(*reply, unix_ms(cli::wall_now()));
   Section section{"Events of this node", {}};
   for (const daemon::timeline::Happening& happening : journal.happenings()) {
     const daemon::timeline::Event& event = happening.event;

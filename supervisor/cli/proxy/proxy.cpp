@@ -130,8 +130,7 @@ class Directory {
 
 cli::Failure serve(const cli::Target& target, const Request& request) {
   std::signal(SIGPIPE, SIG_IGN);
-  for (const int signal : {SIGINT, SIGTERM})
-    std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
+  cli::exit_on_signals();
   auto where = http::listen_endpoint(request.listen);
   if (!where)
     return {cli::kExitUsage, where.error()};

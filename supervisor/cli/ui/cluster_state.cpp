@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "supervisor/daemon/os/json.hpp"
+
 namespace fluxpg::cli::ui {
 
 namespace {
@@ -24,13 +26,13 @@ void ClusterState::take(const NodeAnswer& answer, const Now& now) {
   } else if (answer.request.verb == "matrix") {
     if (answer.reply)
       report.matrix = answer.reply->body;
-  } else if (answer.reply && view_from_json(answer.reply->body)) {
+  } else if (const auto view =
+                 view_in(answer.reply, "The status of " + answer.name + " is not understood.")) {
     report.status = answer.reply->body;
     report.heard = now.boot;
     report.error.clear();
   } else {
-    report.error =
-        answer.reply ? "The status of " + answer.name + " is not understood." : answer.why;
+    report.error = view.error();
   }
 }
 
@@ -62,7 +64,7 @@ std::string ClusterState::json(const Now& now) const {
   const nlohmann::json state{{"now_ms", unix_ms(now.wall)},
                              {"events_revision", revision},
                              {"reports", std::move(reports)}};
-  return state.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+  return daemon::ascii_json(state);
 }
 
 }  // namespace fluxpg::cli::ui

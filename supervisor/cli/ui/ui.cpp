@@ -1,8 +1,5 @@
 #include "supervisor/cli/ui/ui.hpp"
 
-#include <csignal>
-#include <cstdlib>
-
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/ui/site.hpp"
 
@@ -18,7 +15,7 @@ constexpr Duration kWatchedFor = seconds(5);
 constexpr Duration kServeSlice = milliseconds(25);  // an answer of a daemon waits at most this long
 
 Now read_clocks() {
-  return {boot_now(), {}, WallPoint(std::chrono::system_clock::now().time_since_epoch())};
+  return {boot_now(), {}, wall_now()};
 }
 
 // A wrong secret or address belongs on the terminal. Returns the reason if no node answers.
@@ -33,7 +30,7 @@ std::optional<std::string> await_first_answer(AllNodes& nodes, ClusterState& sta
       state.take(answer, read_clocks());
       answered = answered || answer.reply.has_value();
       if (why.empty())
-        why = answer.why;
+        why = answer.reply.error_or("");
       --waiting;
     }
   }
@@ -64,13 +61,11 @@ Failure serve_page(const Target& target, const std::string& listen) {
   if (!server)
     return {kExitUsage, "The page cannot be served on " + to_text(*where) + " (" + server.error() +
                             "): change --listen."};
-  const auto opened = AllNodes::open(target);
+  auto opened = AllNodes::open(target);
   if (!opened)
     return opened.error();
-  AllNodes& nodes = **opened;
-  // The first process of a container ignores signals without a handler. There is nothing to save.
-  for (const int number : {SIGINT, SIGTERM})
-    std::signal(number, [](int) { std::_Exit(0); });
+  AllNodes& nodes = *opened;
+  exit_on_signals();  // there is nothing to save
   if (const auto why = await_first_answer(nodes, state))
     return {kExitUnreachable, *why};
   announce({where->address, (*server)->port()});

@@ -31,8 +31,7 @@ struct StatusReply {
   bool operator==(const StatusReply&) const = default;
 };
 
-// to_line returns a line with its newline. The functions that read a line expect it without the
-// newline.
+// to_line returns a line with its newline. The functions that read a line take it with or without.
 std::string to_line(const StatusRequest& request);
 std::string to_line(const StatusReply& reply);
 std::optional<StatusRequest> request_from_line(const std::string& line);

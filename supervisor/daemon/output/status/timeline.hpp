@@ -34,6 +34,8 @@ class Timeline {
   // starts.
   bool take(const daemon::StatusReply& reply, std::int64_t now_ms);
 
+  // The lead of the first journal's clock over the reader's. There must be a journal.
+  seconds clock_ahead() const { return seconds(sources_.begin()->second.ahead_ms / 1000); }
   std::vector<Happening> happenings() const;  // oldest first
   // {"events": [{"at", "at_ms", "kind", "level", "node", "text", "seen_by", "details"}],
   // "journals": [{"node", "clock_ahead_seconds"}]}

@@ -82,7 +82,7 @@ TEST(GossipClient, LongAnswerIsJoined) {
   Daemon daemon(reply);
   const auto answers = ask({daemon.at()});
   ASSERT_EQ(answers.size(), 1U);
-  ASSERT_TRUE(answers[0].reply) << answers[0].why;
+  ASSERT_TRUE(answers[0].reply) << answers[0].reply.error();
   EXPECT_EQ(*answers[0].reply, reply);
   EXPECT_EQ(daemon.last_verb(), "status");
 }
@@ -92,7 +92,7 @@ TEST(GossipClient, CanBeUsedRepeatedly) {
   GossipClient client({keys_of(kSecret)}, kApp);
   for (int i = 0; i < 3; ++i) {
     const auto answers = client.ask({daemon.at()}, StatusRequest{"members", {}, false}, 1);
-    EXPECT_TRUE(answers[0].reply) << answers[0].why;
+    EXPECT_TRUE(answers[0].reply) << answers[0].reply.error();
   }
 }
 
@@ -100,7 +100,7 @@ TEST(GossipClient, TriesAllSecrets) {
   Daemon daemon(StatusReply{0, "fine"});
   GossipClient client({keys_of("the secret before the last"), keys_of(kSecret)}, kApp);
   const auto answers = client.ask({daemon.at()}, StatusRequest{"status", {}, false}, 1);
-  EXPECT_TRUE(answers[0].reply) << answers[0].why;
+  EXPECT_TRUE(answers[0].reply) << answers[0].reply.error();
 }
 
 TEST(GossipClient, ReaderKeyIsRecognized) {
@@ -113,7 +113,7 @@ TEST(GossipClient, ReaderKeyIsRecognized) {
   EXPECT_FALSE(daemon.client_only_reads());
   EXPECT_TRUE(ask_with(*net::keys_of_reader(net::reader_key(keys_of(kSecret)))).reply);
   EXPECT_TRUE(daemon.client_only_reads());
-  EXPECT_EQ(ask_with(*net::keys_of_reader(net::reader_key(keys_of("an older secret")))).why,
+  EXPECT_EQ(ask_with(*net::keys_of_reader(net::reader_key(keys_of("an older secret")))).reply.error(),
             to_text(daemon.at()) + " does not accept this CLUSTER_READER_KEY: `fluxpgctl reader-key` on a node prints the present one.");
 }
 
@@ -147,7 +147,7 @@ TEST(GossipClient, EachFailureHasItsMessage) {
     const auto answers = ask({at});
     ASSERT_EQ(answers.size(), 1U);
     EXPECT_FALSE(answers[0].reply);
-    EXPECT_EQ(answers[0].why, to_text(at) + why);
+    EXPECT_EQ(answers[0].reply.error(), to_text(at) + why);
   }
 }
 

@@ -34,7 +34,7 @@ class RoundTripList : public ::testing::Test {
                                R"("problems":[],"members":[{"node_id":"2","name":"node-198-18-0-12","address":"","gossip":"alive",)"
                                R"("etcd":{"role":"voter"},"note":"","postgres":")" +
                                role + "\"}]}";
-    const Ask daemon = [&status](const daemon::StatusRequest&, std::string&) { return daemon::StatusReply{0, status}; };
+    const Ask daemon = [&status](const daemon::StatusRequest&) { return daemon::StatusReply{0, status}; };
     const auto text = list_round_trips(daemon, {"round-trips", {}, json}, paths);
     return text ? *text : "exit " + std::to_string(text.error().exit) + ": " + text.error().sentence;
   }

@@ -32,7 +32,7 @@ Roster three_through(const Endpoint& seed) {
 }
 
 NodeAnswer said(const Endpoint& from, const std::string& body) {
-  return {{from, daemon::StatusReply{0, body}, "", status_as_json()}, "n1"};
+  return {{from, daemon::StatusReply{0, body}, status_as_json()}, "n1"};
 }
 http::Page get(const std::string& path, const std::string& name = "localhost") { return respond({path, name}, {}, {}); }
 

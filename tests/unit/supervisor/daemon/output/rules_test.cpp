@@ -53,11 +53,11 @@ TEST(Readings, WhatIsNotKnownIsLeftOut) {
 TEST(Exporter, GroupsTheLinesOfAllNodesAndShowsSilentOnes) {
   std::vector<cli::NodeAnswer> answers(4);
   answers[0].name = "a";
-  answers[0].reply = {0, "# HELP fluxpg_x New.\n# TYPE fluxpg_x gauge\nfluxpg_x{by=\"a\"} 1\nfluxpg_x_y{by=\"a\"} 2\n"};
+  answers[0].reply = daemon::StatusReply{0, "# HELP fluxpg_x New.\n# TYPE fluxpg_x gauge\nfluxpg_x{by=\"a\"} 1\nfluxpg_x_y{by=\"a\"} 2\n"};
   answers[1].name = "b";
-  answers[1].reply = {0, "# HELP fluxpg_x Old.\n# TYPE fluxpg_x gauge\nfluxpg_x{by=\"b\"} 3\nfluxpg_x{by=\"a\"} 4\n"};
+  answers[1].reply = daemon::StatusReply{0, "# HELP fluxpg_x Old.\n# TYPE fluxpg_x gauge\nfluxpg_x{by=\"b\"} 3\nfluxpg_x{by=\"a\"} 4\n"};
   answers[2].name = "c";
-  answers[2].reply = {1, "fluxpgd is starting"};
+  answers[2].reply = daemon::StatusReply{1, "fluxpgd is starting"};
   answers[3].name = "d\"\n";
   EXPECT_THAT(cli::merged_metrics(answers), testing::EndsWith(R"(# TYPE fluxpg_up gauge
 fluxpg_up{by="a"} 1
