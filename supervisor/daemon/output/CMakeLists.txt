@@ -1,6 +1,5 @@
 # Shared with fluxpgctl.
-fluxpg_module(fluxpg_status_protocol status/event.cpp status/round_trips.cpp status/status_messages.cpp status/status_protocol.cpp
-  status/timeline.cpp)
+fluxpg_module(fluxpg_status_protocol status/event.cpp status/status_messages.cpp status/status_protocol.cpp status/timeline.cpp)
 target_link_libraries(fluxpg_status_protocol PUBLIC fluxpg_files PRIVATE fluxpg_report nlohmann_json::nlohmann_json)
 
 fluxpg_module(fluxpg_output alerts/alerter.cpp alerts/alerts.cpp alerts/message.cpp alerts/notice.cpp alerts/webhook.cpp
