@@ -89,9 +89,9 @@ Expected<Deployment, std::string> make_deployment(daemon::Variables defaults,
   for (const std::string& assignment : request.assignments) {
     const std::string name = assignment.substr(0, assignment.find('='));
     if (name.empty() || name == assignment || !is_word(name, "_"))
-      return unexpected(std::string("--set needs NAME=VALUE."));
+      return unexpected("--set needs NAME=VALUE.");
     if (name == "NODES")
-      return unexpected(std::string("NODES cannot be set with --set: use --nodes."));
+      return unexpected("NODES cannot be set with --set: use --nodes.");
     if (name == "ADVERTISE_ADDRESS")
       return unexpected(name +
                         " cannot be set with --set, because all nodes get the same variables.");

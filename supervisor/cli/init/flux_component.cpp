@@ -94,7 +94,7 @@ Expected<Deployment, std::string> fill_in_component(nlohmann::json& component,
   daemon::Variables defaults;
   for (const std::string& each :
        component.at("environmentParameters").get<std::vector<std::string>>())
-    defaults[each.substr(0, each.find('='))] = each.substr(each.find('=') + 1);
+    defaults.insert(cut_at(each, '='));
   auto deployment = make_deployment(std::move(defaults), request);
   if (!deployment)
     return unexpected(deployment.error());

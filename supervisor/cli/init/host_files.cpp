@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <tuple>
 
+#include "base/descriptor.hpp"
 #include "base/endpoint.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
@@ -48,14 +49,13 @@ Expected<void, std::string> write_new(const std::filesystem::path& path, std::st
   const auto failure = [&](int error) {
     return unexpected(path.string() + " cannot be written: " + std::strerror(error) + ".");
   };
-  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (file < 0)
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
+  if (!file)
     return failure(errno);
   errno = ENOSPC;  // a short write sets none
-  const int error =
-      ::write(file, text.data(), text.size()) == std::ssize(text) && ::fsync(file) == 0 ? 0 : errno;
-  ::close(file);
-  if (error != 0) {
+  if (::write(file.get(), text.data(), text.size()) != std::ssize(text) ||
+      ::fsync(file.get()) != 0) {
+    const int error = errno;
     ::unlink(path.c_str());
     return failure(error);
   }
@@ -68,8 +68,7 @@ Expected<void, std::string> write_new(const std::filesystem::path& path, std::st
 Expected<Output, std::string> env_file(const Request& request) {
   const std::string nodes = joined(words_of(joined(request.nodes, ","), ", \t\r\n"), ",");
   if (nodes.empty())
-    return unexpected(
-        std::string("init needs --nodes with the names or addresses of your hosts, or --flux."));
+    return unexpected("init needs --nodes with the names or addresses of your hosts, or --flux.");
   auto deployment = make_deployment(
       {{"APP_NAME", request.app.empty() ? "postgres-cluster" : request.app},
        {"NODES", nodes},
@@ -107,8 +106,8 @@ Expected<void, std::string> write_host_files(const std::string& folder, const st
     path = path.parent_path();
   if (path == "/")
     return unexpected(
-        std::string("init does not write into /. In the image, mount a folder: docker run -v "
-                    "\"$PWD:/work\" -w /work ..."));
+        "init does not write into /. In the image, mount a folder: docker run -v "
+        "\"$PWD:/work\" -w /work ...");
   if (std::filesystem::create_directories(path, error))
     give_to_owner_of_folder(path);
   if (error)

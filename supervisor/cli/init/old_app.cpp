@@ -1,10 +1,10 @@
 #include "supervisor/cli/init/old_app.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <format>
 #include <nlohmann/json.hpp>
 
 #include "discovery/specification.hpp"
@@ -34,12 +34,11 @@ Expected<std::string, std::string> bytes_of_specification(const std::string& pat
   if (error != 0)
     return unreadable(error);
   if (bytes.size() > kLargestOldSpecification)
-    return unexpected(
-        std::string("--from has more than 1 MB: give it the specification of one app."));
+    return unexpected("--from has more than 1 MB: give it the specification of one app.");
   if (daemon::spelling::trimmed(bytes).empty())
     return unexpected(
-        std::string("--from is empty: give it the old app's specification, and add -i if `docker "
-                    "run` passes it on."));
+        "--from is empty: give it the old app's specification, and add -i if `docker "
+        "run` passes it on.");
   return bytes;
 }
 
@@ -53,10 +52,8 @@ std::string json_without_utf16(const std::string& bytes) {
   for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
     const unsigned low = static_cast<unsigned char>(bytes[low_first ? at : at + 1]);
     const unsigned high = static_cast<unsigned char>(bytes[low_first ? at + 1 : at]);
-    std::array<char, 8> escape{};
-    std::snprintf(escape.data(), escape.size(), "\\u%02x%02x", high, low);
     text += high == 0 && low < 0x80 ? std::string(1, static_cast<char>(low))
-                                    : std::string(escape.data());
+                                    : std::format("\\u{:02x}{:02x}", high, low);
   }
   return text;
 }
@@ -74,13 +71,6 @@ std::string specified_text(const nlohmann::json& value) {
   return value.is_string() ? value.get<std::string>() : "";
 }
 
-std::vector<std::string> specified_list(const nlohmann::json& object, const char* field) {
-  std::vector<std::string> list;
-  for (const nlohmann::json& each : specified(object, field))
-    list.push_back(specified_text(each));
-  return list;
-}
-
 // An entry that is no port stays empty, so that the later ones keep their places.
 std::vector<std::string> specified_ports(const nlohmann::json& object, const char* field) {
   std::vector<std::string> list;
@@ -96,7 +86,8 @@ OldComponent specified_component(const nlohmann::json& object) {
   component.name = specified_text(specified(object, "name"));
   // Early specifications have the first spelling.
   for (const char* field : {"enviromentParameters", "environmentParameters"}) {
-    for (const std::string& each : specified_list(object, field)) {
+    for (const nlohmann::json& entry : specified(object, field)) {
+      const std::string each = specified_text(entry);
       const std::size_t equals = each.find('=');
       if (equals != std::string::npos)
         component.variables[each.substr(0, equals)] = each.substr(equals + 1);
@@ -124,26 +115,24 @@ Expected<OldApp, std::string> specified_app(const nlohmann::json& specification)
   const nlohmann::json& compose = specified(specification, "compose");
   const nlohmann::json& enterprise = specified(specification, "enterprise");
   const bool is_enterprise = enterprise == true || !specified_text(enterprise).empty();
-  if (!compose.is_array() || compose.empty()) {
-    if (is_enterprise) {
-      return unexpected(
-          std::string("This specification of an Enterprise app is encrypted: log in to Flux as the "
-                      "app's owner, and save "
-                      "the specification with its components from the app's page."));
-    }
+  const bool has_components = compose.is_array() && !compose.empty();
+  if (!has_components && is_enterprise)
     return unexpected(
-        std::string("--from has no components in a list `compose`: give it the whole specification "
-                    "of the old app."));
-  }
+        "This specification of an Enterprise app is encrypted: log in to Flux as the app's owner, "
+        "and save the specification with its components from the app's page.");
+  if (!has_components)
+    return unexpected(
+        "--from has no components in a list `compose`: give it the whole specification of the old "
+        "app.");
   const auto servers = std::count_if(compose.begin(), compose.end(), runs_image_of_flux);
   if (servers == 0)
     return unexpected(
-        std::string("No component runs the image flux-pg-cluster: for another PostgreSQL, use "
-                    "--set IMPORT_FROM=URL instead of --from."));
+        "No component runs the image flux-pg-cluster: for another PostgreSQL, use "
+        "--set IMPORT_FROM=URL instead of --from.");
   if (servers > 1)
     return unexpected(
-        std::string("Several components run the image flux-pg-cluster: remove all but one of them "
-                    "from the file of --from."));
+        "Several components run the image flux-pg-cluster: remove all but one of them "
+        "from the file of --from.");
   OldApp app;
   app.name = specified_text(specified(specification, "name"));
   app.is_public = !is_enterprise;
@@ -161,7 +150,7 @@ Expected<OldApp, std::string> specified_app(const nlohmann::json& specification)
   }
   if (app.server.name.empty())
     return unexpected(
-        std::string("The component of flux-pg-cluster has no name: add it to the file of --from."));
+        "The component of flux-pg-cluster has no name: add it to the file of --from.");
   return app;
 }
 
@@ -179,12 +168,12 @@ Expected<OldApp, std::string> read_old_app(const std::string& path) {
   // The parser's own message would quote the text near the error, which may be a password.
   const auto json = nlohmann::json::parse(json_without_utf16(*bytes), nullptr, false);
   if (json.is_discarded())
-    return unexpected(std::string(
-        "--from is not valid JSON: save the old app's specification again, as plain text."));
+    return unexpected(
+        "--from is not valid JSON: save the old app's specification again, as plain text.");
   if (specified(json, "status") == "error")
     return unexpected(
-        std::string("--from has an error of the Flux API instead of a specification: check the old "
-                    "app's name, and save it again."));
+        "--from has an error of the Flux API instead of a specification: check the old "
+        "app's name, and save it again.");
   return specified_app(json.contains("data") ? json.at("data") : json);
 }
 

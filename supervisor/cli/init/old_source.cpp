@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/endpoint.hpp"
+#include "base/http/url.hpp"
 #include "base/text.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -13,19 +14,6 @@ namespace fluxpg::init {
 namespace {
 
 constexpr std::size_t kLongestOldDatabase = 63;  // PostgreSQL cuts a longer name
-
-std::string encoded_url_part(const std::string& text) {
-  std::string part;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_word(std::string(1, c), "-._~")) {
-      part += c;
-    } else {
-      part += {'%', "0123456789ABCDEF"[byte / 16], "0123456789ABCDEF"[byte % 16]};
-    }
-  }
-  return part;
-}
 
 // The table of ports decides, because HOST_POSTGRES_PORT opens nothing.
 Expected<std::string, std::string> port_of_old_server(const OldComponent& server) {
@@ -49,24 +37,24 @@ Expected<std::vector<std::string>, std::string> hosts_of_old_app(const Request& 
     const bool is_of_api = port.size() == 6 && port.starts_with(":161");
     const bool has_known_port = port.empty() || is_of_api || port == ":" + published;
     if (host.empty() || !is_word(host, ".-") || !has_known_port)
-      return unexpected(std::string(
-          "--old-hosts needs IPv4 addresses or names without a port, with commas between them."));
+      return unexpected(
+          "--old-hosts needs IPv4 addresses or names without a port, with commas between them.");
     if (std::ranges::count(hosts, host) == 0)
       hosts.push_back(host);
   }
   if (hosts.empty())
     return unexpected(
-        std::string("A specification has no addresses: add --old-hosts with those of all hosts on "
-                    "the old app's page."));
+        "A specification has no addresses: add --old-hosts with those of all hosts on "
+        "the old app's page.");
   return hosts;
 }
 
 std::string url_of_old_database(const OldSource& source, const std::vector<std::string>& hosts,
                                 const std::string& port, bool has_tls) {
-  const std::string places = joined(hosts, (":" + port + ",").c_str()) + ":" + port;
+  const std::string places = joined(hosts, ":" + port + ",") + ":" + port;
   return "postgresql://postgres:" +
-         encoded_url_part(source.server.value("POSTGRES_SUPERUSER_PASSWORD")) + "@" + places + "/" +
-         encoded_url_part(source.database) + "?target_session_attrs=primary" +
+         http::percent_encoded(source.server.value("POSTGRES_SUPERUSER_PASSWORD")) + "@" + places +
+         "/" + http::percent_encoded(source.database) + "?target_session_attrs=primary" +
          (has_tls ? "&sslmode=require" : "");
 }
 
@@ -145,8 +133,8 @@ Expected<OldSource, std::string> find_old_source(const Request& request) {
     return unexpected(database.error());
   if (database->empty() || database->size() > kLongestOldDatabase ||
       database->find("://") != std::string::npos)
-    return unexpected(std::string(
-        "The name of a database has 1 to 63 bytes, and is no URL: give it as --database NAME."));
+    return unexpected(
+        "The name of a database has 1 to 63 bytes, and is no URL: give it as --database NAME.");
 
   OldSource source{app->server, *database, "", logins, {}, app->is_public};
   std::erase_if(source.logins, [&](const OldLogin& login) {

@@ -76,7 +76,7 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(
                                [&](const std::string& each) { return each.starts_with(start); });
   };
   if (is_set("IMPORT_FROM=") || is_set("IMPORT_FROM_FILE="))
-    return unexpected(std::string("--from makes IMPORT_FROM: leave out one of them."));
+    return unexpected("--from makes IMPORT_FROM: leave out one of them.");
   // Without POSTGRES_DB, the database would be named after POSTGRES_USER.
   std::vector<std::string> all{"IMPORT_FROM=" + source.url, "POSTGRES_DB=" + source.database};
 
