@@ -46,11 +46,10 @@ std::string add_duration(const Succession& change, nlohmann::json& details) {
 }  // namespace
 
 timeline::Event succession_event(const Succession& change, ClusterId cluster) {
-  timeline::Event event{
-      0, "primary", "info", change.to, change.to + " is the primary", "primary " + change.to};
-  event.unique = change.timeline != 0;
-  if (event.unique)
-    event.key += " " + to_text(cluster) + " " + std::to_string(change.timeline);
+  const std::string key =
+      "primary " + change.to + " " + to_text(cluster) + " " + std::to_string(change.timeline);
+  timeline::Event event{0, "primary", "info", change.to, change.to + " is the primary", key};
+  event.unique = true;
   event.hearsay = !change.gap;
   nlohmann::json details{{"to", change.to}};
   if (!change.from.empty())

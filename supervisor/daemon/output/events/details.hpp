@@ -18,7 +18,7 @@ struct Succession {
   } kind = Kind::kUnknown;
   std::string from;  // empty: not known
   std::string to;
-  std::uint64_t timeline = 0;  // 0: not known
+  std::uint64_t timeline = 0;
   // Since the old primary last worked; nullopt: this node was not there.
   std::optional<Duration> gap;
   std::optional<record::ReplacedPrimary> replaced;

@@ -79,10 +79,7 @@ void PrimaryChanges::tell(const Now& now, const NodeStatus& status, bool at_once
   timeline::Event event = succession_event(*open_, status.cluster);
   event.at_ms = opened_ms_;
   event.draft = !complete && !at_once && now.boot - opened_at_ < kAwaitParts;
-  // Without a unique key, a draft could not be replaced, and hearsay would look like a second
-  // change.
-  if (event.unique || (!event.draft && !event.hearsay))
-    out.push_back(event);
+  out.push_back(event);
   if (event.draft)
     return;
   if (!at_once || open_->replaced)
@@ -100,7 +97,7 @@ std::vector<timeline::Event> PrimaryChanges::look(const Now& now, const NodeStat
   const bool is_new = acting != nullptr && acting->name != primary_ &&
                       (!primary_.empty() || status.leader_key == acting->name);
   const std::uint64_t number = is_new ? timeline_of(acting->node) : 0;
-  if (is_new && (number != 0 || !acting->vitals)) {
+  if (number != 0) {
     if (open_)
       tell(now, status, true, out);
     open_ = succession(now.boot, status, acting->name);
