@@ -1,5 +1,6 @@
 #include "supervisor/cli/connection.hpp"
 
+#include <fluxpg/contract.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -12,7 +13,7 @@
 #include <cstring>
 
 #include "base/descriptor.hpp"
-#include "supervisor/cli/environment.hpp"
+#include "supervisor/daemon/config/variables.hpp"
 
 namespace fluxpg::cli {
 
@@ -20,6 +21,15 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 constexpr auto kPatience = std::chrono::milliseconds(1900);  // fluxpgctl must end within 2 s
+
+// In a node: why fluxpgd refuses its settings. Otherwise empty.
+std::string settings_fault() {
+  if (::access(FLUXPG_DAEMON_CONFIG, R_OK) != 0)
+    return "";
+  const auto loaded = daemon::load_settings(
+      FLUXPG_DAEMON_CONFIG, daemon::environment_of(daemon::clean_own_environment()));
+  return loaded ? "" : loaded.error();
+}
 
 bool ready(int fd, short events, Clock::time_point until) {
   const auto left =

@@ -1,9 +1,13 @@
 #include "supervisor/cli/log_files.hpp"
 
-#include <cstdio>
+#include <fluxpg/contract.h>
+
 #include <ctime>
 #include <filesystem>
 #include <utility>
+
+#include "supervisor/daemon/config/spelling.hpp"
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::cli {
 
@@ -60,6 +64,13 @@ std::optional<std::int64_t> time_of_log_line(const std::string& line) {
       return ::timegm(&time) * 1000 + fraction_and_zone_ms(rest);
   }
   return std::nullopt;
+}
+
+// database/tools/fluxpg/data_directory.py writes that file. It may refuse PGDATA.
+std::string data_directory_in_use() {
+  const std::string noted =
+      daemon::spelling::trimmed(daemon::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));
+  return noted.empty() ? FLUXPG_DATA_VOLUME : noted;
 }
 
 ProgramLog::ProgramLog(std::string program, const std::string& folder, std::string data_dir)

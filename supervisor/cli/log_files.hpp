@@ -25,6 +25,9 @@ const std::vector<std::string>& logging_programs();
 // UTC.
 std::optional<std::int64_t> time_of_log_line(const std::string& line);
 
+// The folder of this node's database.
+std::string data_directory_in_use();
+
 class ProgramLog {
  public:
   // `folder` has the files of supervisord. With `logging_collector`, PostgreSQL also has one that

@@ -8,7 +8,6 @@
 #include <thread>
 
 #include "base/text.hpp"
-#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/terminal.hpp"

@@ -1,5 +1,6 @@
 #include "supervisor/cli/remote.hpp"
 
+#include <fluxpg/contract.h>
 #include <netdb.h>
 #include <netinet/in.h>
 
@@ -14,8 +15,9 @@
 #include "discovery/poll.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/cli/app_lookup.hpp"
-#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/terminal.hpp"
+#include "supervisor/daemon/config/kept_secrets.hpp"
+#include "supervisor/daemon/config/variables.hpp"
 
 namespace fluxpg::cli {
 
@@ -72,6 +74,16 @@ Expected<std::vector<Endpoint>, Failure> daemons_in_nodes(const std::string& nod
   return all;
 }
 
+// In a node they include the former password, while the cluster still accepts it.
+std::vector<std::string> secrets_of_password(const std::string& password) {
+  auto loaded = daemon::load_settings(FLUXPG_DAEMON_CONFIG,
+                                      daemon::environment_of(daemon::clean_own_environment()));
+  if (!loaded)
+    return {password};
+  continue_with(read_kept_secrets(loaded->settings), loaded->settings);
+  return loaded->settings.secrets;
+}
+
 Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app) {
   if (auto secrets = words_of(variable("CLUSTER_SECRET"), ","); !secrets.empty())
     return secrets;
@@ -88,8 +100,16 @@ Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app)
 }  // namespace
 
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app) {
-  if (const std::string fault = credential_fault(); !fault.empty())
-    return unexpected(Failure{kExitUsage, fault});
+  // The first credential that is set counts. It may name a file that cannot be used.
+  for (const char* name :
+       {"CLUSTER_READER_KEY", "CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD"}) {
+    const auto value =
+        daemon::read_variable(name, daemon::environment_of(daemon::clean_own_environment()));
+    if (!value)
+      return unexpected(Failure{kExitUsage, value.error()});
+    if (!value->empty())
+      break;
+  }
   std::vector<net::CurveKeys> keys;
   for (const std::string& text : words_of(variable("CLUSTER_READER_KEY"), ",")) {
     const auto reader = net::keys_of_reader(text);

@@ -1,8 +1,10 @@
 #include "supervisor/cli/view.hpp"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -108,8 +110,7 @@ std::string list(const Names& names) {
 std::vector<Endpoint> View::others(const std::vector<View>& known) const {
   std::vector<Endpoint> result;
   for (const Member& member : members) {
-    const bool there = std::any_of(known.begin(), known.end(),
-                                   [&](const View& view) { return view.self == member.name; });
+    const bool there = std::ranges::contains(known, member.name, &View::self);
     const auto endpoint = endpoint_from_text(member.address);
     if (endpoint && !there && (member.live || member.role != "none"))
       result.push_back(*endpoint);
@@ -146,11 +147,9 @@ std::optional<View> view_from_json(const std::string& text) {
 }
 
 std::string summary(const View& view) {
-  const std::string voters =
-      std::to_string(view.voters_live) + " of " + std::to_string(view.voters) + " voters live";
   const std::string health = view.health == "majority_lost" ? "without a majority" : view.health;
-  return view.app + " is " + health + ", " + voters +
-         because(view.problems.empty() ? "" : view.problems.front());
+  return std::format("{} is {}, {} of {} voters live{}", view.app, health, view.voters_live,
+                     view.voters, because(view.problems.empty() ? "" : view.problems.front()));
 }
 
 std::vector<std::string> changes(const View& before, const View& after) {
@@ -182,26 +181,22 @@ std::string compare(const std::vector<View>& views) {
   std::map<Common, std::vector<const View*>> groups;
   for (const View& view : views)
     groups[common(view)].push_back(&view);
-  std::vector<std::vector<const View*>> ordered;
-  for (auto& [what, group] : groups)
-    ordered.push_back(std::move(group));
-  std::stable_sort(ordered.begin(), ordered.end(), [](const auto& a, const auto& b) {
-    return std::make_pair(a.front()->has_majority(), a.size()) >
-           std::make_pair(b.front()->has_majority(), b.size());
+  auto ordered = std::ranges::to<std::vector>(std::views::values(groups));
+  std::ranges::stable_sort(ordered, std::greater(), [](const auto& group) {
+    return std::pair(group.front()->has_majority(), group.size());
   });
   std::string text;
   for (const auto& group : ordered) {
     const View& view = *group.front();
-    std::vector<std::string> who;
+    std::multiset<std::string> who;
     for (const View* one : group)
-      who.push_back(one->self);
-    std::sort(who.begin(), who.end());
+      who.insert(one->self);
     const std::string primary = primary_of(view);
     const std::string silent = list(names(view, false));
     text += (text.empty() ? "" : "\n") + list(who) + "\n";
-    text += "  " + std::string(view.has_majority() ? "HAS THE MAJORITY" : "no majority") + ": " +
-            std::to_string(view.voters_live) + " of " + std::to_string(view.voters) +
-            " voters live\n";
+    text += std::format("  {}: {} of {} voters live\n",
+                        view.has_majority() ? "HAS THE MAJORITY" : "no majority", view.voters_live,
+                        view.voters);
     text += "  primary: " + (primary.empty() ? "none" : primary) + "\n";
     if (!silent.empty())
       text += "  hears nothing from: " + silent + "\n";

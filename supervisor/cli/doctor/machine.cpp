@@ -11,7 +11,6 @@
 #include "base/descriptor.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/redaction.hpp"
-#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/mounts.hpp"

@@ -10,7 +10,6 @@
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/machine.hpp"
 #include "supervisor/cli/doctor/redaction.hpp"
-#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/os/json.hpp"
