@@ -70,7 +70,7 @@ ARROWS = {
     "supervisor/daemon/runtime": [*CLIENTS, *AGENT, "gossip/wire", "discovery", "etcdctl-adapter",
                                   *("supervisor/daemon/" + name for name in ("probes", "performers", "output", "output/report"))],
     "supervisor/cli": [*(f"supervisor/daemon/output/status/{name}.hpp"
-                         for name in ("status_protocol", "status_messages", "event", "timeline", "round_trips")),
+                         for name in ("status_protocol", "status_messages", "event", "timeline")),
                        *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config",
                        "supervisor/daemon/output/report/text.hpp",
                        *(f"supervisor/daemon/os/{name}.hpp" for name in ("files", "json", "log_tail", "plain_text"))],
