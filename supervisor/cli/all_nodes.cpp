@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/text.hpp"
 #include "supervisor/cli/connection.hpp"
 
 namespace fluxpg::cli {
@@ -17,22 +16,7 @@ constexpr Duration kLocalTick = milliseconds(5);
 Expected<std::vector<Endpoint>, Failure> seeds_of(const Target& target) {
   if (!target.socket.empty())
     return std::vector<Endpoint>{{"this node", 0}};
-  if (target.connect.empty())
-    return find_daemons("", target.app, target.gossip_port);
-  std::vector<Endpoint> seeds;
-  Failure failure{kExitUsage, "--connect needs HOST or HOST:PORT."};
-  for (const std::string& host : words_of(target.connect, ", \t\r\n")) {
-    const auto found = find_host(host, target.gossip_port);
-    if (!found && found.error().exit == kExitUsage)
-      return unexpected(found.error());
-    if (!found)
-      failure = found.error();
-    if (found)
-      seeds.insert(seeds.end(), found->begin(), found->end());
-  }
-  if (seeds.empty())
-    return unexpected(failure);
-  return seeds;
+  return find_daemons(target);
 }
 
 template <class T>

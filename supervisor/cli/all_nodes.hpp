@@ -15,14 +15,6 @@
 
 namespace fluxpg::cli {
 
-// The cluster, as the command line names it.
-struct Target {
-  std::string socket;   // of the daemon on this machine; empty with --app or --connect
-  std::string connect;  // HOST[:PORT], or several with commas; empty: ask the Flux API
-  std::string app;
-  std::uint16_t gossip_port = 0;
-};
-
 struct NodeAnswer : Answer {
   std::string name;  // of the node; its address if no daemon has told the name
 };

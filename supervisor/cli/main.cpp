@@ -396,12 +396,13 @@ int run_remote(const Options& o) {
   const bool changes = !only_reads(request);
   const bool is_for_cluster =
       request.verb == "evictions" || request.verb == "alert" || request.verb == "upgrade";
-  const bool one_node = changes && !is_for_cluster && !is_planned_change(request);
-  if (one_node && o.connect.empty()) {
+  Target target = o.target();
+  target.is_one_node = changes && !is_for_cluster && !is_planned_change(request);
+  if (target.is_one_node && target.hosts().size() != 1) {
     return fail({kExitUsage,
                  "`" + request.verb + "` acts on one node: name it with --connect HOST[:PORT]."});
   }
-  auto daemons = find_daemons(o.connect, o.app_name(), o.gossip_port);
+  auto daemons = find_daemons(target);
   if (!daemons)
     return fail(daemons.error());
   auto remote = Remote::open(std::move(*daemons), o.app_name(),

@@ -74,6 +74,25 @@ Expected<std::vector<Endpoint>, Failure> daemons_in_nodes(const std::string& nod
   return all;
 }
 
+Expected<std::vector<Endpoint>, Failure> daemons_in_connect(const Target& target) {
+  std::vector<Endpoint> all;
+  Failure failure{kExitUsage, "--connect needs HOST or HOST:PORT."};
+  for (const std::string& host : target.hosts()) {
+    const auto found = find_host(host, target.gossip_port);
+    if (found)
+      all.insert(all.end(), found->begin(), found->end());
+    else if (found.error().exit == kExitUsage)
+      return unexpected(found.error());
+    else
+      failure = found.error();
+  }
+  if (all.empty())
+    return unexpected(failure);
+  if (target.is_one_node)
+    all.resize(1);
+  return all;
+}
+
 // In a node they include the former password, while the cluster still accepts it.
 std::vector<std::string> secrets_of_password(const std::string& password) {
   auto loaded = daemon::load_settings(FLUXPG_DAEMON_CONFIG,
@@ -169,23 +188,18 @@ Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host,
   return addresses;
 }
 
-Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
-                                                      const std::string& app,
-                                                      std::uint16_t gossip_port) {
-  if (!host.empty()) {
-    auto found = find_host(host, gossip_port);
-    if (found)
-      found->resize(1);
-    return found;
-  }
+Expected<std::vector<Endpoint>, Failure> find_daemons(const Target& target) {
+  if (!target.connect.empty())
+    return daemons_in_connect(target);
+  const std::string& app = target.app;
   if (const std::string nodes = variable("NODES"); !nodes.empty()) {
     const std::string own = app_in_variables();
     if (!own.empty() && own != app)
       return unexpected(Failure{kExitUsage, "NODES lists the nodes of " + own +
                                                 ", so name a node of " + app + " with --connect."});
-    return daemons_in_nodes(nodes, gossip_port);
+    return daemons_in_nodes(nodes, target.gossip_port);
   }
-  auto nodes = find_nodes(app, flux_api_url(), gossip_port);
+  auto nodes = find_nodes(app, flux_api_url(), target.gossip_port);
   if (!nodes)
     return unexpected(Failure{kExitUnreachable, nodes.error()});
   return std::move(*nodes);

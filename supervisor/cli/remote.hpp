@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text.hpp"
 #include "supervisor/cli/gossip_client.hpp"
 #include "supervisor/cli/view.hpp"
 
@@ -19,6 +20,17 @@ struct Failure {
 };
 // Prints the sentence, and returns the exit code.
 int fail(const Failure& failure);
+
+// The cluster, as the command line names it.
+struct Target {
+  std::string socket;   // of the daemon on this machine; empty with --app or --connect
+  std::string connect;  // HOST[:PORT], or several with commas; empty: ask the Flux API
+  std::string app;
+  std::uint16_t gossip_port = 0;
+  bool is_one_node = false;  // of a name with several addresses, only the first one counts
+
+  std::vector<std::string> hosts() const { return words_of(connect, ", \t\r\n"); }
+};
 
 // A silent name server must not take longer than a silent node. This sets a variable, so a program
 // with threads calls it before those.
@@ -35,11 +47,9 @@ Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app)
 // that is 0 the usual one.
 Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host,
                                                    std::uint16_t gossip_port = 0);
-// Returns the endpoint for `host`, which is HOST[:PORT]. If `host` is empty, returns the nodes that
-// the Flux API lists for the app.
-Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
-                                                      const std::string& app,
-                                                      std::uint16_t gossip_port);
+// Returns the hosts of --connect, else those of NODES, else the nodes that the Flux API lists for
+// the app. A name without an address is left out, unless all are such.
+Expected<std::vector<Endpoint>, Failure> find_daemons(const Target& target);
 
 // The views of all nodes that answered, and the errors of the others.
 struct Survey {

@@ -8,7 +8,6 @@
 
 #include "base/http/server.hpp"
 #include "base/tcp_listener.hpp"
-#include "base/text.hpp"
 #include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/proxy/session.hpp"
@@ -29,12 +28,13 @@ class Directory {
  public:
   Directory(cli::Target target, Request request)
       : target_(std::move(target)), request_(std::move(request)) {
+    target_.gossip_port = gossip::Ports{}.gossip;  // not needed, so it is not looked up
     if (is_on_flux())
       ports_ = init::usual_ports_on_flux();
   }
 
   Expected<std::vector<NodePorts>, cli::Failure> look_up() {
-    const auto addresses = find_addresses();
+    const auto addresses = cli::find_daemons(target_);
     if (!addresses)
       return unexpected(addresses.error());
     if (is_on_flux() && (request_.postgres_port == 0 || request_.patroni_port == 0)) {
@@ -58,24 +58,6 @@ class Directory {
   bool is_on_flux() const {
     const char* nodes = std::getenv("NODES");
     return target_.connect.empty() && (nodes == nullptr || *nodes == '\0');
-  }
-
-  // The ports of the result mean nothing.
-  Expected<std::vector<Endpoint>, cli::Failure> find_addresses() const {
-    if (target_.connect.empty())
-      return cli::find_daemons("", target_.app, gossip::Ports{}.gossip);
-    std::vector<Endpoint> all;
-    cli::Failure failure{cli::kExitUsage, "--connect needs a host."};
-    for (const std::string& host : words_of(target_.connect, ", ")) {
-      const auto found = cli::find_host(host);
-      if (!found)
-        failure = found.error();
-      if (found)
-        all.insert(all.end(), found->begin(), found->end());
-    }
-    if (all.empty())
-      return unexpected(failure);
-    return all;
   }
 
   cli::Target target_;

@@ -132,6 +132,18 @@ TEST(CtlAlone, GossipPortCompletesTheHostOfConnect) {
   EXPECT_NE(ran.output.find("127.0.0.1:1"), std::string::npos) << ran.output;
 }
 
+TEST(CtlAlone, ConnectTakesAList) {
+  const std::string secret = "CLUSTER_SECRET=secret-of-the-test";
+  for (const std::string verb : {"status", "events", "restart"}) {
+    const Ran ran = run("--connect 127.0.0.1:1,127.0.0.1:65536 " + verb, secret);
+    EXPECT_EQ(ran.exit, 64) << verb;
+    EXPECT_EQ(ran.output, "--connect needs HOST or HOST:PORT, with a port of 1 to 65535.\n");
+  }
+  const Ran ran = run("--connect 127.0.0.1:1,127.0.0.1:2 --yes leave", secret);
+  EXPECT_EQ(ran.exit, 64);
+  EXPECT_EQ(ran.output, "`leave` acts on one node: name it with --connect HOST[:PORT].\n");
+}
+
 TEST_F(Ctl, AcceptsOptionsBeforeAndAfterCommand) {
   EXPECT_EQ(run(at() + "--json explain 8e9e05c52164694d").exit, 0);
   EXPECT_EQ(asked_, (StatusRequest{"explain", {"8e9e05c52164694d"}, true}));
