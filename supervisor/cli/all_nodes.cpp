@@ -9,7 +9,7 @@ namespace fluxpg::cli {
 namespace {
 
 constexpr Duration kLookUpAgain = minutes(1);  // all known nodes may have been replaced
-constexpr Duration kLocalTick = milliseconds(5);
+constexpr Duration kTick = milliseconds(5);
 
 // The daemon on this machine has port 0. It is asked through its socket, because a host may not
 // reach its own public address.
@@ -24,6 +24,15 @@ bool has_ended(const std::future<T>& work) {
   return work.valid() && work.wait_for(Duration::zero()) != std::future_status::timeout;
 }
 
+std::vector<NodeAnswer> one_per_node(const std::vector<Answer>& answers, const Roster& roster) {
+  std::vector<NodeAnswer> result;
+  for (const Answer& answer : answers) {
+    if (roster.counts(answer.from))
+      result.push_back({answer, roster.name(answer.from)});
+  }
+  return result;
+}
+
 }  // namespace
 
 Expected<AllNodes, Failure> AllNodes::open(const Target& target) {
@@ -36,7 +45,7 @@ Expected<AllNodes, Failure> AllNodes::open(const Target& target) {
   AllNodes nodes(target);
   nodes.roster_.seed(std::move(*seeds));
   if (!keys)
-    nodes.no_keys_ = keys.error().sentence;
+    nodes.no_keys_ = keys.error();
   const Duration patience =
       target.socket.empty() && target.connect.empty() ? kPatienceOnFlux : kShortPatience;
   nodes.client_ = std::make_unique<GossipClient>(keys.value_or(std::vector<net::CurveKeys>{}),
@@ -45,6 +54,7 @@ Expected<AllNodes, Failure> AllNodes::open(const Target& target) {
 }
 
 void AllNodes::send(const daemon::StatusRequest& request) {
+  renew_seeds();
   for (const Endpoint& to : roster_.to_ask())
     send(to, request);
 }
@@ -57,10 +67,10 @@ void AllNodes::send(const Endpoint& to, const daemon::StatusRequest& request) {
       const TimePoint asked = boot_now();
       return Answer{to, cli::ask(socket, request), request, asked};
     }));
-  } else if (!no_keys_.empty()) {
-    local_.push_back(
-        std::async(std::launch::deferred,
-                   [answer = Answer{to, unexpected(no_keys_), request}] { return answer; }));
+  } else if (no_keys_) {
+    local_.push_back(std::async(
+        std::launch::deferred,
+        [answer = Answer{to, unexpected(no_keys_->sentence), request}] { return answer; }));
   } else {
     client_->send(to, request);
   }
@@ -78,11 +88,10 @@ void AllNodes::renew_seeds() {
 }
 
 std::vector<Answer> AllNodes::receive(Duration at_most) {
-  renew_seeds();
   const TimePoint until = boot_now() + at_most;
   std::vector<Answer> answers;
   do {
-    answers = client_->collect(local_.empty() ? until - boot_now() : kLocalTick);
+    answers = client_->collect(local_.empty() ? until - boot_now() : kTick);
     for (std::future<Answer>& work : local_) {
       if (has_ended(work))
         answers.push_back(work.get());
@@ -101,17 +110,19 @@ std::vector<Answer> AllNodes::receive(Duration at_most) {
 }
 
 std::vector<NodeAnswer> AllNodes::collect(Duration at_most) {
-  std::vector<NodeAnswer> result;
-  for (const Answer& answer : receive(at_most)) {
-    if (roster_.counts(answer.from))
-      result.push_back({answer, roster_.name(answer.from)});
-  }
-  return result;
+  return one_per_node(receive(at_most), roster_);
 }
 
 std::vector<NodeAnswer> AllNodes::ask(const daemon::StatusRequest& request) {
+  std::vector<NodeAnswer> answers = one_per_node(ask_each_address(request), roster_);
+  std::ranges::sort(answers, {}, &NodeAnswer::name);
+  return answers;
+}
+
+std::vector<Answer> AllNodes::ask_each_address(const daemon::StatusRequest& request) {
+  renew_seeds();
   std::set<Endpoint> asked;
-  std::map<Endpoint, Answer> answers;
+  std::vector<Answer> answers;
   while (true) {
     for (const Endpoint& to : roster_.to_ask()) {
       if (!asked.insert(to).second)
@@ -120,19 +131,42 @@ std::vector<NodeAnswer> AllNodes::ask(const daemon::StatusRequest& request) {
       send(to, status_as_json());
     }
     if (owed_.empty())
-      break;
-    for (const Answer& answer : receive(seconds(1))) {
+      return answers;
+    for (const Answer& answer : receive(kTick)) {
       if (answer.request == request)
-        answers[answer.from] = answer;
+        answers.push_back(answer);
     }
   }
-  std::vector<NodeAnswer> result;
-  for (const auto& [from, answer] : answers) {
-    if (roster_.counts(from))
-      result.push_back({answer, roster_.name(from)});
+}
+
+Answer AllNodes::first_answer(std::vector<Endpoint> daemons, const daemon::StatusRequest& request) {
+  for (const Endpoint& to : daemons)
+    send(to, request);
+  std::optional<Answer> failure;
+  while (!daemons.empty()) {
+    for (const Answer& answer : receive(kTick)) {
+      if (answer.request.verb != request.verb || std::erase(daemons, answer.from) == 0)
+        continue;
+      if (answer.reply)
+        return answer;
+      failure = failure.value_or(answer);
+    }
   }
-  std::ranges::sort(result, {}, &NodeAnswer::name);
-  return result;
+  return failure.value_or(Answer{});
+}
+
+Answer AllNodes::ask_one(const daemon::StatusRequest& request) {
+  Answer answer = chosen_ ? first_answer({*chosen_}, request) : Answer{};
+  if (answer.reply || !only_reads(request))
+    return answer;
+  renew_seeds();
+  std::vector<Endpoint> others = roster_.to_ask();
+  std::erase(others, chosen_);
+  if (!others.empty())
+    answer = first_answer(std::move(others), request);
+  if (answer.reply)
+    chosen_ = answer.from;
+  return answer;
 }
 
 }  // namespace fluxpg::cli

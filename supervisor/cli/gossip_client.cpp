@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <random>
-#include <set>
 #include <utility>
 
 #include "gossip/wire/codec.hpp"
@@ -62,30 +61,6 @@ std::vector<Answer> GossipClient::collect(Duration at_most) {
   for (progress_all(); ended_.empty() && boot_now() < until; progress_all())
     wait(until - boot_now());
   return std::exchange(ended_, {});
-}
-
-std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons,
-                                      const daemon::StatusRequest& request, std::size_t enough) {
-  // A dead node and its replacement can have the same address.
-  std::set<Endpoint> waiting(daemons.begin(), daemons.end());
-  for (const Endpoint& at : waiting)
-    send(at, request);
-
-  std::vector<Answer> answers;
-  std::vector<Answer> failures;
-  do {
-    for (Answer& answer : collect(milliseconds(kTickMs))) {
-      waiting.erase(answer.from);
-      std::vector<Answer>& list = answer.reply ? answers : failures;
-      list.push_back(std::move(answer));
-    }
-  } while (answers.size() < enough && !waiting.empty());
-  for (const Endpoint& at : waiting) {
-    failures.push_back({at, unexpected(why_silent(*daemons_.at(at), at)), request});
-    daemons_.erase(at);
-  }
-  answers.insert(answers.end(), failures.begin(), failures.end());
-  return answers;
 }
 
 void GossipClient::progress_all() {

@@ -41,14 +41,7 @@ class GossipClient {
   GossipClient(std::vector<net::CurveKeys> keys, std::string app,
                Duration patience = kShortPatience);
 
-  // Asks all daemons at once. Returns when `enough` of them have answered, when each has answered
-  // or failed, or when the time is up.
-  // The result has the answers in the order of their arrival, then the failures.
-  std::vector<Answer> ask(const std::vector<Endpoint>& daemons,
-                          const daemon::StatusRequest& request, std::size_t enough);
-
-  // Returns at once. collect() later returns one Answer for the request. Do not call ask()
-  // meanwhile.
+  // Returns at once. collect() later returns one Answer for the request.
   void send(const Endpoint& to, const daemon::StatusRequest& request);
   // Returns as soon as a request has been answered or has failed, at the latest after `at_most`.
   std::vector<Answer> collect(Duration at_most);

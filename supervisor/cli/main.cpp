@@ -402,35 +402,24 @@ int run_remote(const Options& o) {
     return fail({kExitUsage,
                  "`" + request.verb + "` acts on one node: name it with --connect HOST[:PORT]."});
   }
-  auto daemons = find_daemons(target);
-  if (!daemons)
-    return fail(daemons.error());
-  auto remote = Remote::open(std::move(*daemons), o.app_name(),
-                             o.connect.empty() ? kPatienceOnFlux : kShortPatience);
-  if (!remote)
-    return fail(remote.error());
   if (o.all)
-    return compare_all(remote->survey({}), request.json);
+    return compare_all(target, request.json);
+  auto nodes = AllNodes::open(target);
+  if (!nodes)
+    return fail(nodes.error());
   if (changes) {
-    if (const auto exit = confirm(*remote, request, o.yes || request.verb == "alert"))
+    if (const auto exit = confirm(*nodes, request, o.yes || request.verb == "alert"))
       return *exit;
   }
-  return run([&](const StatusRequest& asked) { return remote->ask(asked); }, request);
+  return run([&](const StatusRequest& asked) { return nodes->ask_one(asked).reply; }, request);
 }
 
-// Asks the daemon on this machine first. Its answer has the addresses of the others.
+// Only the daemon on this machine has the addresses of the others.
 int compare_all_from_here(const Ask& ask, const Options& o) {
   const Reply reply = ask(status_as_json());
   if (!reply)
     return fail({kExitUnreachable, reply.error()});
-  Survey known;
-  known.add(*reply);
-  if (known.views.empty())
-    return once(ask, o.request);  // the daemon is still starting
-  auto remote = Remote::open(known.views.front().others(known.views), o.app_name());
-  if (!remote)
-    return fail(remote.error());
-  return compare_all(remote->survey(std::move(known)), o.request.json);
+  return view_in(reply) ? compare_all(o.target(), o.request.json) : once(ask, o.request);
 }
 
 }  // namespace

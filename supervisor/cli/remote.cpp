@@ -4,10 +4,8 @@
 #include <netdb.h>
 #include <netinet/in.h>
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <set>
 
 #include "base/ids.hpp"
 #include "base/text.hpp"
@@ -215,67 +213,6 @@ Expected<View, std::string> view_in(const Reply& reply, const std::string& unrea
   if (auto view = view_from_json(reply->body))
     return std::move(*view);
   return unexpected(unreadable);
-}
-
-Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app,
-                                       Duration patience) {
-  auto keys = find_keys(app);
-  if (!keys)
-    return unexpected(keys.error());
-  return Remote(std::make_unique<GossipClient>(std::move(*keys), app, patience),
-                std::move(daemons));
-}
-
-Reply Remote::ask(const daemon::StatusRequest& request) {
-  const bool known = asked_.port != 0;
-  auto answers = client_->ask(known ? std::vector<Endpoint>{asked_} : daemons_, request, 1);
-  if (!answers.front().reply && known) {
-    std::vector<Endpoint> others = daemons_;
-    std::erase(others, asked_);
-    if (!others.empty())
-      answers = client_->ask(others, request, 1);
-  }
-  const Answer& first = answers.front();
-  if (!first.reply)
-    return first.reply;
-  asked_ = first.from;
-  // The status lists all daemons. If this one becomes silent, the next request goes to the others.
-  const auto view = request == status_as_json() ? view_from_json(first.reply->body) : std::nullopt;
-  if (view && !view->others({}).empty())
-    daemons_ = view->others({});
-  return first.reply;
-}
-
-void Survey::add(const daemon::StatusReply& reply) {
-  auto view = view_from_json(reply.body);
-  const auto same = [&](const View& other) { return other.self == view->self; };
-  if (!view || std::any_of(views.begin(), views.end(), same))
-    return;
-  views.push_back(std::move(*view));
-  json.push_back(reply.body);
-  exit = std::min(exit, reply.exit);
-}
-
-Survey Remote::survey(Survey known) {
-  std::set<Endpoint> asked;
-  std::vector<Endpoint> next = daemons_;
-  while (!next.empty()) {
-    asked.insert(next.begin(), next.end());
-    for (const Answer& answer : client_->ask(next, status_as_json(), next.size())) {
-      if (answer.reply)
-        known.add(*answer.reply);
-      else
-        known.silent.push_back(answer.reply.error());
-    }
-    next.clear();
-    for (const View& view : known.views) {
-      for (const Endpoint& endpoint : view.others(known.views)) {
-        if (asked.insert(endpoint).second)
-          next.push_back(endpoint);
-      }
-    }
-  }
-  return known;
 }
 
 }  // namespace fluxpg::cli

@@ -1,7 +1,6 @@
-// Reaches a cluster from another machine: finds its daemons, and chooses which one to ask.
+// Reaches a cluster from another machine: finds its daemons, and the keys that they accept.
 #pragma once
 
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -50,41 +49,6 @@ Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host,
 // Returns the hosts of --connect, else those of NODES, else the nodes that the Flux API lists for
 // the app. A name without an address is left out, unless all are such.
 Expected<std::vector<Endpoint>, Failure> find_daemons(const Target& target);
-
-// The views of all nodes that answered, and the errors of the others.
-struct Survey {
-  std::vector<View> views;
-  std::vector<std::string> json;  // the same views, as the nodes sent them
-  std::vector<std::string> silent;
-  int exit = kExitUnreachable;  // exit code of the healthiest view
-
-  void add(const daemon::StatusReply& reply);
-};
-
-class Remote {
- public:
-  static Expected<Remote, Failure> open(std::vector<Endpoint> daemons, const std::string& app,
-                                        Duration patience = kShortPatience);
-
-  // Asks the daemon that answered last. If it is silent, asks all others, and returns the first
-  // answer.
-  Reply ask(const daemon::StatusRequest& request);
-  const Endpoint& asked() const { return asked_; }
-  // Restricts later requests to the daemon that answered last.
-  void stay() { daemons_ = {asked_}; }
-
-  // Asks all daemons, and also those that their answers name. `known` has the views that exist
-  // already.
-  Survey survey(Survey known);
-
- private:
-  Remote(std::unique_ptr<GossipClient> client, std::vector<Endpoint> daemons)
-      : client_(std::move(client)), daemons_(std::move(daemons)) {}
-
-  std::unique_ptr<GossipClient> client_;
-  std::vector<Endpoint> daemons_;
-  Endpoint asked_;  // port 0: none yet
-};
 
 // The request for the status as JSON.
 daemon::StatusRequest status_as_json();

@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "base/search.hpp"
+
 namespace fluxpg::cli {
 
 namespace {
@@ -52,8 +54,7 @@ void Roster::update() {
   for (auto& [at, entry] : entries_)
     entry.named = named.contains(at) || (entry.named && !informed);
   std::erase_if(entries_, [this](const auto& entry) {
-    return !entry.second.view && !entry.second.named &&
-           std::ranges::count(seeds_, entry.first) == 0;
+    return !entry.second.view && !entry.second.named && !contains(seeds_, entry.first);
   });
 }
 
@@ -82,6 +83,10 @@ bool Roster::counts(const Endpoint& at) const {
     const bool is_foreign = !own->second.view && !own->second.named && other.second.named;
     return is_foreign || (name(other.first) == name(at) && rank(other) > rank(*own));
   });
+}
+
+bool Roster::should_answer(const Endpoint& at) const {
+  return contains(seeds_, at) || contains(to_ask(), at);
 }
 
 std::string Roster::name(const Endpoint& at) const {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/endpoint.hpp"
 #include "supervisor/cli/view.hpp"
 
 namespace fluxpg::cli {
@@ -23,6 +24,8 @@ class Roster {
   // True for one address of each node. False for a second address, and for a silent seed that the
   // cluster does not know.
   bool counts(const Endpoint& at) const;
+  // False for a member's address if that member answers at another one, unless it is a seed.
+  bool should_answer(const Endpoint& at) const;
   // The address as text, until a daemon has told the name.
   std::string name(const Endpoint& at) const;
   // Members that cannot be asked: no daemon has heard them since its start.

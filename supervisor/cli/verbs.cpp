@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <format>
 #include <thread>
 
 #include "base/day.hpp"
@@ -108,31 +109,45 @@ int watch(const Ask& ask, bool json) {
   }
 }
 
-int compare_all(const Survey& survey, bool json) {
-  if (json) {
-    print(stdout, "[" + joined(survey.json, ",\n") + "]");
-  } else if (!survey.views.empty()) {
-    print(stdout, survey.views.front().app + ": " +
-                      (agree(survey.views) ? "all nodes that answer agree" : "THE NODES DISAGREE") +
-                      "\n\n" + compare(survey.views));
+int compare_all(const Target& target, bool json) {
+  auto nodes = AllNodes::open(target);
+  if (!nodes || nodes->no_keys())
+    return fail(nodes ? *nodes->no_keys() : nodes.error());
+  std::vector<View> views;
+  std::vector<std::string> as_sent;
+  std::string silent;
+  int exit = kExitUnreachable;  // that of the healthiest view
+  for (const Answer& answer : nodes->ask_each_address(status_as_json())) {
+    if (!answer.reply && nodes->roster().should_answer(answer.from))
+      silent += answer.reply.error() + "\n";
+    const auto view = view_in(answer.reply);
+    if (!view || std::ranges::contains(views, view->self, &View::self))
+      continue;
+    views.push_back(*view);
+    as_sent.push_back(answer.reply->body);
+    exit = std::min(exit, answer.reply->exit);
   }
-  for (const std::string& why : survey.silent)
-    print(stderr, why);
-  return agree(survey.views) && survey.silent.empty() ? survey.exit : std::max(survey.exit, 1);
+  if (json) {
+    print(stdout, "[" + joined(as_sent, ",\n") + "]");
+  } else if (!views.empty()) {
+    const char* verdict = agree(views) ? "all nodes that answer agree" : "THE NODES DISAGREE";
+    print(stdout, std::format("{}: {}\n\n{}", views.front().app, verdict, compare(views)));
+  }
+  print(stderr, silent);
+  return agree(views) && silent.empty() ? exit : std::max(exit, 1);
 }
 
-std::optional<int> confirm(Remote& remote, const StatusRequest& change, bool yes) {
-  const Reply reply = remote.ask(status_as_json());
-  const auto view =
-      view_in(reply, "The status of " + to_text(remote.asked()) + " is not understood.");
+std::optional<int> confirm(AllNodes& nodes, const StatusRequest& change, bool yes) {
+  const Answer status = nodes.ask_one(status_as_json());
+  const std::string address = to_text(status.from);
+  const auto view = view_in(status.reply, "The status of " + address + " is not understood.");
   if (!view)
     return fail({kExitUnreachable, view.error()});
-  remote.stay();
   std::string what = change.verb;
   for (const std::string& word : change.args)
     what += " " + word;
   const std::string where =
-      "`" + what + "` on " + view->self + " (" + to_text(remote.asked()) + ") of " + view->app;
+      std::format("`{}` on {} ({}) of {}", what, view->self, address, view->app);
   if (yes) {
     print(stderr, where);
     return std::nullopt;

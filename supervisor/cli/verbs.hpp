@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "supervisor/cli/remote.hpp"
+#include "supervisor/cli/all_nodes.hpp"
 
 namespace fluxpg::cli {
 
@@ -22,10 +22,10 @@ int follow(const Ask& ask, daemon::StatusRequest request);
 // status instead.
 int watch(const Ask& ask, bool json);
 // Prints the views of all nodes, and whether they agree.
-int compare_all(const Survey& survey, bool json);
+int compare_all(const Target& target, bool json);
 
 // Names the node that a change from another machine affects, and asks for confirmation. Returns an
 // exit code if the change must not be made.
-std::optional<int> confirm(Remote& remote, const daemon::StatusRequest& change, bool yes);
+std::optional<int> confirm(AllNodes& nodes, const daemon::StatusRequest& change, bool yes);
 
 }  // namespace fluxpg::cli

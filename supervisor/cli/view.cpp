@@ -107,17 +107,6 @@ std::string list(const Names& names) {
 
 }  // namespace
 
-std::vector<Endpoint> View::others(const std::vector<View>& known) const {
-  std::vector<Endpoint> result;
-  for (const Member& member : members) {
-    const bool there = std::ranges::contains(known, member.name, &View::self);
-    const auto endpoint = endpoint_from_text(member.address);
-    if (endpoint && !there && (member.live || member.role != "none"))
-      result.push_back(*endpoint);
-  }
-  return result;
-}
-
 std::optional<View> view_from_json(const std::string& text) {
   const json status = json::parse(text, nullptr, false);
   try {

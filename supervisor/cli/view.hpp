@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/endpoint.hpp"
-
 namespace fluxpg::cli {
 
 // A membership change that the remover has decided.
@@ -40,9 +38,6 @@ struct View {
   Decision last;
 
   bool has_majority() const { return 2 * voters_live > voters; }
-  // Gossip endpoints of all members that are live or belong to etcd, except those with a view in
-  // `known`.
-  std::vector<Endpoint> others(const std::vector<View>& known) const;
 };
 
 // Reads `status --json`.

@@ -18,25 +18,6 @@ Now read_clocks() {
   return {boot_now(), {}, wall_now()};
 }
 
-// A wrong secret or address belongs on the terminal. Returns the reason if no node answers.
-std::optional<std::string> await_first_answer(AllNodes& nodes, ClusterState& state) {
-  std::size_t waiting = nodes.roster().to_ask().size();
-  std::string why;
-  nodes.send(status_as_json());
-  for (bool answered = false; !answered;) {
-    if (waiting == 0)
-      return why;
-    for (const NodeAnswer& answer : nodes.collect(seconds(1))) {
-      state.take(answer, read_clocks());
-      answered = answered || answer.reply.has_value();
-      if (why.empty())
-        why = answer.reply.error_or("");
-      --waiting;
-    }
-  }
-  return std::nullopt;
-}
-
 void announce(const Endpoint& where) {
   if (!is_loopback_host(where.address)) {
     print(stderr, "The page has no login, and " + to_text(where) +
@@ -66,8 +47,11 @@ Failure serve_page(const Target& target, const std::string& listen) {
     return opened.error();
   AllNodes& nodes = *opened;
   exit_on_signals();  // there is nothing to save
-  if (const auto why = await_first_answer(nodes, state))
-    return {kExitUnreachable, *why};
+  // A wrong secret or address belongs on the terminal.
+  const Answer first = nodes.ask_one(status_as_json());
+  if (!first.reply)
+    return {kExitUnreachable, first.reply.error()};
+  state.take({first, nodes.roster().name(first.from)}, read_clocks());
   announce({where->address, (*server)->port()});
 
   for (bool with_links = true;; with_links = !with_links) {

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "gossip/wire/codec.hpp"
+#include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/daemon/output/status/status_messages.hpp"
 #include "tests/unit/gossip/net/station.hpp"
 
@@ -72,15 +73,29 @@ class Daemon {
   std::thread thread_;
 };
 
-std::vector<Answer> ask(const std::vector<Endpoint>& daemons, std::size_t enough = 1) {
+std::vector<Answer> ask(GossipClient& client, const Endpoint& at, const std::string& verb = "status") {
+  client.send(at, StatusRequest{verb, {}, false});
+  return client.collect(minutes(1));
+}
+
+std::vector<Answer> ask(const Endpoint& at) {
   GossipClient client({keys_of(kSecret)}, kApp);
-  return client.ask(daemons, StatusRequest{"status", {}, false}, enough);
+  return ask(client, at);
+}
+
+AllNodes nodes_at(const std::vector<Endpoint>& daemons) {
+  Target target{"", "", kApp};
+  for (const Endpoint& at : daemons) target.connect += to_text(at) + ",";
+  ::setenv("CLUSTER_SECRET", kSecret, 1);
+  auto nodes = AllNodes::open(target);
+  ::unsetenv("CLUSTER_SECRET");
+  return std::move(nodes).value();
 }
 
 TEST(GossipClient, LongAnswerIsJoined) {
   const StatusReply reply{1, std::string(500'000, 'x') + "\n\x7f…"};
   Daemon daemon(reply);
-  const auto answers = ask({daemon.at()});
+  const auto answers = ask(daemon.at());
   ASSERT_EQ(answers.size(), 1U);
   ASSERT_TRUE(answers[0].reply) << answers[0].reply.error();
   EXPECT_EQ(*answers[0].reply, reply);
@@ -91,7 +106,7 @@ TEST(GossipClient, CanBeUsedRepeatedly) {
   Daemon daemon(StatusReply{0, "fine"});
   GossipClient client({keys_of(kSecret)}, kApp);
   for (int i = 0; i < 3; ++i) {
-    const auto answers = client.ask({daemon.at()}, StatusRequest{"members", {}, false}, 1);
+    const auto answers = ask(client, daemon.at(), "members");
     EXPECT_TRUE(answers[0].reply) << answers[0].reply.error();
   }
 }
@@ -99,7 +114,7 @@ TEST(GossipClient, CanBeUsedRepeatedly) {
 TEST(GossipClient, TriesAllSecrets) {
   Daemon daemon(StatusReply{0, "fine"});
   GossipClient client({keys_of("the secret before the last"), keys_of(kSecret)}, kApp);
-  const auto answers = client.ask({daemon.at()}, StatusRequest{"status", {}, false}, 1);
+  const auto answers = ask(client, daemon.at());
   EXPECT_TRUE(answers[0].reply) << answers[0].reply.error();
 }
 
@@ -107,7 +122,7 @@ TEST(GossipClient, ReaderKeyIsRecognized) {
   Daemon daemon(StatusReply{0, "fine"});
   const auto ask_with = [&](const net::CurveKeys& keys) {
     GossipClient client({keys}, kApp);
-    return client.ask({daemon.at()}, StatusRequest{"status", {}, false}, 1).front();
+    return ask(client, daemon.at()).front();
   };
   EXPECT_TRUE(ask_with(keys_of(kSecret)).reply);
   EXPECT_FALSE(daemon.client_only_reads());
@@ -117,19 +132,30 @@ TEST(GossipClient, ReaderKeyIsRecognized) {
             to_text(daemon.at()) + " does not accept this CLUSTER_READER_KEY: `fluxpgctl reader-key` on a node prints the present one.");
 }
 
-TEST(GossipClient, ReturnsAnswersBeforeFailures) {
+TEST(AllNodes, AnswerWinsOverFailure) {
   const net::Vacancy closed_port;
   Daemon one(StatusReply{0, "one"}), two(StatusReply{0, "two"});
-  EXPECT_TRUE(ask({closed_port.endpoint(), one.at(), two.at()}).front().reply);
-  const auto all = ask({closed_port.endpoint(), one.at(), two.at()}, 3);
+  EXPECT_TRUE(nodes_at({closed_port.endpoint(), one.at(), two.at()}).ask_one(status_as_json()).reply);
+  const auto all = nodes_at({closed_port.endpoint(), one.at(), two.at()}).ask_each_address(status_as_json());
   ASSERT_EQ(all.size(), 3U);
-  EXPECT_TRUE(all[0].reply && all[1].reply);
-  EXPECT_EQ(all[2].from, closed_port.endpoint());
+  for (const Answer& answer : all) EXPECT_EQ(answer.reply.has_value(), answer.from != closed_port.endpoint());
 }
 
-TEST(GossipClient, RepeatedAddressIsAskedOnce) {
+TEST(AllNodes, RepeatedAddressIsAskedOnce) {
   const net::Vacancy closed_port;
-  EXPECT_EQ(ask({closed_port.endpoint(), closed_port.endpoint()}, 2).size(), 1U);
+  EXPECT_EQ(nodes_at({closed_port.endpoint(), closed_port.endpoint()}).ask_each_address(status_as_json()).size(), 1U);
+}
+
+TEST(AllNodes, OnlyAQuestionTurnsToAnotherDaemon) {
+  std::optional<Daemon> one(std::in_place, StatusReply{0, "one"}), two(std::in_place, StatusReply{0, "two"});
+  AllNodes nodes = nodes_at({one->at(), two->at()});
+  const StatusRequest change{"restart", {}};
+  EXPECT_FALSE(nodes.ask_one(change).reply) << "no daemon is chosen yet";
+  const Endpoint chosen = nodes.ask_one(status_as_json()).from;
+  EXPECT_EQ(nodes.ask_one(change).from, chosen);
+  (chosen == one->at() ? one : two).reset();
+  EXPECT_FALSE(nodes.ask_one(change).reply);
+  EXPECT_TRUE(nodes.ask_one({"members", {}}).reply);
 }
 
 TEST(GossipClient, EachFailureHasItsMessage) {
@@ -144,7 +170,7 @@ TEST(GossipClient, EachFailureHasItsMessage) {
        "POSTGRES_REPLICATION_PASSWORD if they have none."},
       {hanging.at(), " accepts the secret, but does not answer: its fluxpgd hangs."}};
   for (const auto& [at, why] : cases) {
-    const auto answers = ask({at});
+    const auto answers = ask(at);
     ASSERT_EQ(answers.size(), 1U);
     EXPECT_FALSE(answers[0].reply);
     EXPECT_EQ(answers[0].reply.error(), to_text(at) + why);

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "supervisor/cli/roster.hpp"
 #include "supervisor/daemon/config/advice.hpp"
 #include "tests/support/paths.hpp"
 
@@ -56,7 +57,11 @@ TEST(View, ReadsJsonStatus) {
   EXPECT_TRUE(view->members[0].live);
   EXPECT_FALSE(view->members[2].live);
   EXPECT_EQ(view->last.name, "node-198-18-0-13") << "the open decision is the latest";
-  EXPECT_THAT(view->others({*view}), ElementsAre(Endpoint{"198.18.0.12", 7946}, Endpoint{"198.18.0.13", 7946}));
+  Roster roster;
+  const Endpoint local{"this node", 0};
+  roster.seed({local});
+  roster.take(local, view);
+  EXPECT_THAT(roster.to_ask(), ElementsAre(Endpoint{"198.18.0.12", 7946}, Endpoint{"198.18.0.13", 7946}, local));
   EXPECT_TRUE(view_from_json(read("tests/golden/report/status-empty.json")));
   EXPECT_FALSE(view_from_json("[]"));
 }

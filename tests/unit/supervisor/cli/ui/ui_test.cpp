@@ -31,9 +31,7 @@ Roster three_through(const Endpoint& seed) {
   return roster;
 }
 
-NodeAnswer said(const Endpoint& from, const std::string& body) {
-  return {{from, daemon::StatusReply{0, body}, status_as_json()}, "n1"};
-}
+NodeAnswer said(const Endpoint& from, const std::string& body) { return {{from, daemon::StatusReply{0, body}, status_as_json()}, "n1"}; }
 http::Page get(const std::string& path, const std::string& name = "localhost") { return respond({path, name}, {}, {}); }
 
 TEST(Roster, OutlivesItsOnlySeed) {
@@ -50,6 +48,7 @@ TEST(Roster, FollowsReplacements) {
   roster.take(host(2), view_of(2, {2, 4, 5}));
   EXPECT_THAT(roster.to_ask(), ElementsAre(host(1), host(2), host(4), host(5)));
   EXPECT_FALSE(roster.counts(host(1)));
+  EXPECT_TRUE(roster.should_answer(host(1))) << "`status --all` names a silent seed";
 }
 
 TEST(Roster, StartingNodeErasesNoOther) {
@@ -62,6 +61,7 @@ TEST(Roster, NodeWithTwoAddressesCountsOnce) {
   Roster roster = three_through(host(9));
   EXPECT_THAT(roster.to_ask(), ElementsAre(host(2), host(3), host(9)));
   EXPECT_TRUE(roster.counts(host(9)) && !roster.counts(host(1)));
+  EXPECT_FALSE(roster.should_answer(host(1)));
   roster.take(host(9), std::nullopt);
   EXPECT_TRUE(roster.counts(host(1)) && !roster.counts(host(9)));
 }
