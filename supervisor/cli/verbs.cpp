@@ -79,8 +79,8 @@ int watch(const Ask& ask, bool json) {
   bool silent = false;
   while (true) {
     const Reply reply = ask(status_as_json());
-    const auto view = view_in(
-        reply, before ? "" : "fluxpgd's status is not understood: its version is another one.");
+    const auto view =
+        view_in(reply, "fluxpgd's status is not understood: its version is another one.");
     if (!view) {
       if (!before)  // no request has worked so far
         return fail({kExitUnreachable, view.error()});

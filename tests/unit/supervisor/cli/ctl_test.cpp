@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "supervisor/cli/global_options.hpp"
+#include "supervisor/daemon/output/status/status_answers.hpp"
 #include "supervisor/daemon/output/status/status_socket.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
@@ -169,6 +170,16 @@ TEST_F(Ctl, LeaveWaitsUntilItIsComplete) {
   EXPECT_EQ(run(at() + "--json leave").output, "left\n") << "JSON has only the result";
   answers_ = [](const StatusRequest& request) { return StatusReply{request.args.empty() ? daemon::kUnderWay : 1, "refused"}; };
   EXPECT_EQ(run(at() + "leave").exit, 1);
+}
+
+TEST_F(Ctl, WatchExplainsALaterStatusThatItCannotRead) {
+  bool is_readable = false;
+  answers_ = [&is_readable](const StatusRequest& request) {
+    if (request.verb == "status") is_readable = !is_readable;
+    return is_readable ? daemon::answer_while_starting(request, "shop", "it waits") : StatusReply{0, "{}"};
+  };
+  const Ran ran = run(at() + "watch | head -n 3");
+  EXPECT_TRUE(ran.output.ends_with("Z  fluxpgd's status is not understood: its version is another one.\n")) << ran.output;
 }
 
 TEST_F(Ctl, CancelledLeaveSendsOneRequest) {
