@@ -64,8 +64,7 @@ void AllNodes::send(const Endpoint& to, const daemon::StatusRequest& request) {
     return;
   if (to.port == 0) {
     local_.push_back(std::async(std::launch::async, [socket = target_.socket, to, request] {
-      const TimePoint asked = boot_now();
-      return Answer{to, cli::ask(socket, request), request, asked};
+      return Answer{to, cli::ask(socket, request), request};
     }));
   } else if (no_keys_) {
     local_.push_back(std::async(

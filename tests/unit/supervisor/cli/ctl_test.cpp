@@ -11,6 +11,7 @@
 #include <functional>
 #include <thread>
 
+#include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/global_options.hpp"
 #include "supervisor/daemon/output/status/status_answers.hpp"
 #include "supervisor/daemon/output/status/status_socket.hpp"
@@ -180,6 +181,21 @@ TEST_F(Ctl, WatchExplainsALaterStatusThatItCannotRead) {
   };
   const Ran ran = run(at() + "watch | head -n 3");
   EXPECT_TRUE(ran.output.ends_with("Z  fluxpgd's status is not understood: its version is another one.\n")) << ran.output;
+}
+
+TEST_F(Ctl, LocalAnswerArrivesAfterItWasGiven) {
+  std::atomic<TimePoint> given;
+  answers_ = [&](const StatusRequest&) {
+    given = cli::boot_now();
+    return reply_;
+  };
+  ::setenv("CLUSTER_SECRET", "secret-of-the-test", 1);
+  auto nodes = cli::AllNodes::open({path_, "", "shop"});
+  ::unsetenv("CLUSTER_SECRET");
+  ASSERT_TRUE(nodes);
+  const cli::Answer answer = nodes->ask_one({"members", {}});
+  ASSERT_TRUE(answer.reply);
+  EXPECT_GE(answer.arrived, given.load());
 }
 
 TEST_F(Ctl, CancelledLeaveSendsOneRequest) {
