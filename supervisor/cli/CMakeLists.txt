@@ -1,4 +1,4 @@
-fluxpg_module(fluxpg_ctl all_nodes.cpp app_lookup.cpp connection.cpp events.cpp exporter.cpp global_options.cpp
+fluxpg_module(fluxpg_ctl all_nodes.cpp connection.cpp events.cpp exporter.cpp global_options.cpp
   gossip_client.cpp log_files.cpp logs.cpp reader_key.cpp remote.cpp roster.cpp round_trips.cpp terminal.cpp verbs.cpp view.cpp)
 target_link_libraries(fluxpg_ctl PUBLIC fluxpg_files fluxpg_status_protocol fluxpg_gossip_net
   PRIVATE fluxpg_http_server fluxpg_config fluxpg_gossip_wire fluxpg_discovery_poll fluxpg_report nlohmann_json::nlohmann_json CURL::libcurl Threads::Threads)

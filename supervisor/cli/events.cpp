@@ -1,9 +1,7 @@
 #include "supervisor/cli/events.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
-#include <set>
 
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/daemon/os/plain_text.hpp"
@@ -56,32 +54,6 @@ int show_events(const Target& target, const std::string& since, bool json) {
     print(stdout, text.empty() ? "No event in that time." : text);
   print(stderr, missing);
   return any ? 0 : kExitUnreachable;
-}
-
-std::vector<std::string> JournalNews::fetch(const Ask& ask) {
-  static const std::set<std::string> kInViews{"alive",   "dead",    "replica",   "primary", "join",
-                                              "removal", "cluster", "evictions", "health"};
-  if (began_ms_ == 0)
-    began_ms_ = unix_ms(wall_now());
-  const Reply reply = ask(timeline_.request());
-  if (!reply || !timeline_.take(*reply, unix_ms(wall_now())))
-    return {};
-  std::vector<std::string> texts;
-  std::vector<daemon::timeline::Event> current;
-  for (const daemon::timeline::Happening& happening : timeline_.happenings()) {
-    const daemon::timeline::Event& event = happening.event;
-    if (event.draft || event.at_ms < began_ms_ || kInViews.contains(event.kind))
-      continue;
-    const auto is_same = [&event](const daemon::timeline::Event& old) {
-      return old.key == event.key &&
-             (event.unique || std::abs(old.at_ms - event.at_ms) <= daemon::timeline::kSameWithinMs);
-    };
-    if (std::ranges::none_of(shown_, is_same))
-      texts.push_back(daemon::plain_text(event.text, 1000));
-    current.push_back(event);
-  }
-  shown_ = std::move(current);
-  return texts;
 }
 
 }  // namespace fluxpg::cli

@@ -1,25 +1,29 @@
 #include "supervisor/cli/remote.hpp"
 
+#include <curl/curl.h>
 #include <fluxpg/contract.h>
 #include <netdb.h>
 #include <netinet/in.h>
 
 #include <array>
 #include <cstdlib>
+#include <format>
+#include <memory>
 
 #include "base/ids.hpp"
-#include "base/text.hpp"
 #include "discovery/node_list.hpp"
 #include "discovery/poll.hpp"
-#include "gossip/core/member.hpp"
-#include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/terminal.hpp"
+#include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 
 namespace fluxpg::cli {
 
 namespace {
+
+constexpr Duration kApiDeadline = seconds(8);  // for each request, as in the daemon
+constexpr int kAttempts = 2;                   // another backend may answer the next one
 
 std::string variable(const char* name) {
   const char* value = std::getenv(name);
@@ -114,6 +118,52 @@ Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app)
       kExitUsage, "Set CLUSTER_SECRET to the secret of " + app + ": without it no node answers."});
 }
 
+// Stores a part of the answer for libcurl. A result below `count` makes libcurl stop the transfer.
+std::size_t append(char* data, std::size_t, std::size_t count, void* body) {
+  std::string& text = *static_cast<std::string*>(body);
+  if (text.size() + count > discovery::ParseLimits{}.max_bytes)
+    return 0;
+  text.append(data, count);
+  return count;
+}
+
+std::string flux_api_url() {
+  const auto urls = words_of(variable("FLUX_API_URL"), ",");
+  return urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front();
+}
+
+discovery::Answer locations(const std::string& app) {
+  const std::string api_url = flux_api_url();
+  for (int attempt = 1;; ++attempt) {
+    const http::Result result =
+        http_get(discovery::question_url(api_url, "location", app), kApiDeadline);
+    discovery::Answer answer = discovery::answer_of(result, app, api_url, {});
+    if (std::holds_alternative<discovery::Good>(answer) || attempt == kAttempts)
+      return answer;
+  }
+}
+
+Expected<std::vector<Endpoint>, Failure> daemons_on_flux(const std::string& app,
+                                                         std::uint16_t port) {
+  const discovery::Answer answer = locations(app);
+  if (const auto* bad = std::get_if<discovery::Bad>(&answer)) {
+    const std::string why =
+        bad->fault == discovery::Fault::kEmpty
+            ? std::format("The Flux API lists no node of the app {}.", app)
+            : std::format("The Flux API does not tell where the app {} runs: {}.", app,
+                          bad->detail);
+    return unexpected(Failure{kExitUnreachable, why});
+  }
+  if (port == 0)
+    port = ask_for_ports(app).gossip;
+  if (port == 0)
+    port = gossip::Ports{}.gossip;
+  std::vector<Endpoint> nodes;
+  for (const discovery::Row& row : std::get<discovery::Good>(answer).rows)
+    nodes.push_back({row.address, port});
+  return nodes;
+}
+
 }  // namespace
 
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app) {
@@ -159,11 +209,6 @@ void shorten_name_lookups() {
   ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);
 }
 
-std::string flux_api_url() {
-  const auto urls = words_of(variable("FLUX_API_URL"), ",");
-  return urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front();
-}
-
 std::string app_from_environment() {
   const std::string app = app_in_variables();
   return app.empty() ? "myapp-postgres" : app;
@@ -197,10 +242,7 @@ Expected<std::vector<Endpoint>, Failure> find_daemons(const Target& target) {
                                                 ", so name a node of " + app + " with --connect."});
     return daemons_in_nodes(nodes, target.gossip_port);
   }
-  auto nodes = find_nodes(app, flux_api_url(), target.gossip_port);
-  if (!nodes)
-    return unexpected(Failure{kExitUnreachable, nodes.error()});
-  return std::move(*nodes);
+  return daemons_on_flux(app, target.gossip_port);
 }
 
 daemon::StatusRequest status_as_json() {
@@ -213,6 +255,41 @@ Expected<View, std::string> view_in(const Reply& reply, const std::string& unrea
   if (auto view = view_from_json(reply->body))
     return std::move(*view);
   return unexpected(unreadable);
+}
+
+// Uses libcurl directly. http::Client needs an event loop, and this program has none.
+http::Result http_get(const std::string& url, Duration deadline) {
+  const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> easy(curl_easy_init(),
+                                                                 &curl_easy_cleanup);
+  http::Response response;
+  curl_easy_setopt(easy.get(), CURLOPT_URL, url.c_str());
+  curl_easy_setopt(easy.get(), CURLOPT_TIMEOUT_MS, static_cast<long>(to_ms(deadline)));
+  curl_easy_setopt(easy.get(), CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(easy.get(), CURLOPT_WRITEFUNCTION, &append);
+  curl_easy_setopt(easy.get(), CURLOPT_WRITEDATA, &response.body);
+  if (const CURLcode code = curl_easy_perform(easy.get()); code != CURLE_OK) {
+    const auto kind = code == CURLE_OPERATION_TIMEDOUT ? http::ErrorKind::kTimeout
+                                                       : http::ErrorKind::kUnreachable;
+    return unexpected(http::Error{kind, curl_easy_strerror(code)});
+  }
+  long status = 0;
+  curl_easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
+  response.status = static_cast<int>(status);
+  curl_header* date = nullptr;
+  if (curl_easy_header(easy.get(), "Date", 0, CURLH_HEADER, -1, &date) == CURLHE_OK)
+    response.headers["date"] = date->value;
+  return response;
+}
+
+gossip::Ports ask_for_ports(const std::string& app) {
+  const std::string api_url = flux_api_url();
+  for (int attempt = 1; attempt <= kAttempts; ++attempt) {
+    const http::Result answer =
+        http_get(discovery::question_url(api_url, "appspecifications", app), kApiDeadline);
+    if (answer && discovery::parse_instances(app, api_url, answer->status, answer->body))
+      return daemon::specified_ports(answer->body);
+  }
+  return daemon::specified_ports("");
 }
 
 }  // namespace fluxpg::cli

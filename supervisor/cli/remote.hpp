@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "base/http/client.hpp"
 #include "base/text.hpp"
+#include "gossip/core/member.hpp"
 #include "supervisor/cli/gossip_client.hpp"
 #include "supervisor/cli/view.hpp"
 
@@ -34,8 +36,10 @@ struct Target {
 // A silent name server must not take longer than a silent node. This sets a variable, so a program
 // with threads calls it before those.
 void shorten_name_lookups();
-// The first one of FLUX_API_URL, or the default.
-std::string flux_api_url();
+// Waits for the answer. Of its headers, the result has only the date.
+http::Result http_get(const std::string& url, Duration deadline);
+// The hosts' ports in the app's specification, from the Flux API. 0: it does not tell that one.
+gossip::Ports ask_for_ports(const std::string& app);
 // APP_NAME, else FLUX_APP_NAME, else the default name, as in fluxpgd.
 std::string app_from_environment();
 // The keys of CLUSTER_READER_KEY, else of CLUSTER_SECRET, else of POSTGRES_REPLICATION_PASSWORD. If

@@ -7,12 +7,14 @@
 #include <chrono>
 #include <cstdlib>
 #include <format>
+#include <set>
 #include <thread>
 
 #include "base/day.hpp"
 #include "base/text.hpp"
-#include "supervisor/cli/events.hpp"
 #include "supervisor/cli/terminal.hpp"
+#include "supervisor/daemon/os/plain_text.hpp"
+#include "supervisor/daemon/output/status/timeline.hpp"
 
 namespace fluxpg::cli {
 
@@ -23,6 +25,42 @@ using daemon::StatusRequest;
 void tell(const std::string& event) {
   print(stdout, utc_text(wall_now(), "%FT%TZ") + "  " + event);
 }
+
+// The events that `watch` cannot tell from two views. It tells the others itself.
+class JournalNews {
+ public:
+  // The texts of those that are new since the first call.
+  std::vector<std::string> fetch(const Ask& ask) {
+    static const std::set<std::string> kInViews{
+        "alive", "dead", "replica", "primary", "join", "removal", "cluster", "evictions", "health"};
+    if (began_ms_ == 0)
+      began_ms_ = unix_ms(wall_now());
+    const Reply reply = ask(timeline_.request());
+    if (!reply || !timeline_.take(*reply, unix_ms(wall_now())))
+      return {};
+    std::vector<std::string> texts;
+    std::vector<daemon::timeline::Event> current;
+    for (const daemon::timeline::Happening& happening : timeline_.happenings()) {
+      const daemon::timeline::Event& event = happening.event;
+      if (event.draft || event.at_ms < began_ms_ || kInViews.contains(event.kind))
+        continue;
+      const auto is_same = [&event](const daemon::timeline::Event& old) {
+        return old.key == event.key && (event.unique || std::abs(old.at_ms - event.at_ms) <=
+                                                            daemon::timeline::kSameWithinMs);
+      };
+      if (std::ranges::none_of(shown_, is_same))
+        texts.push_back(daemon::plain_text(event.text, 1000));
+      current.push_back(event);
+    }
+    shown_ = std::move(current);
+    return texts;
+  }
+
+ private:
+  daemon::timeline::Timeline timeline_{minutes(10)};
+  std::vector<daemon::timeline::Event> shown_;
+  std::int64_t began_ms_ = 0;
+};
 
 }  // namespace
 

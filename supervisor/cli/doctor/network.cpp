@@ -6,7 +6,6 @@
 #include "base/text.hpp"
 #include "discovery/own_address.hpp"
 #include "discovery/poll.hpp"
-#include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/doctor/peers.hpp"
 #include "supervisor/cli/remote.hpp"

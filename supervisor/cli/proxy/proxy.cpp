@@ -8,11 +8,10 @@
 
 #include "base/http/server.hpp"
 #include "base/tcp_listener.hpp"
-#include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/proxy/session.hpp"
+#include "supervisor/cli/remote.hpp"
 #include "supervisor/cli/terminal.hpp"
-#include "supervisor/daemon/config/advice.hpp"
 
 namespace fluxpg::proxy {
 
@@ -38,8 +37,7 @@ class Directory {
     if (!addresses)
       return unexpected(addresses.error());
     if (is_on_flux() && (request_.postgres_port == 0 || request_.patroni_port == 0)) {
-      const gossip::Ports specified =
-          daemon::specified_ports(cli::ask_specification(target_.app, cli::flux_api_url()));
+      const gossip::Ports specified = cli::ask_for_ports(target_.app);
       if (specified.postgres != 0)
         ports_.postgres = specified.postgres;
       if (specified.patroni != 0)
