@@ -1,5 +1,4 @@
-#include "supervisor/cli/doctor/machine.hpp"
-
+// The checks that need no other node.
 #include <fcntl.h>
 #include <fluxpg/contract.h>
 #include <sys/statvfs.h>
@@ -10,6 +9,7 @@
 
 #include "base/descriptor.hpp"
 #include "supervisor/cli/connection.hpp"
+#include "supervisor/cli/doctor/checks.hpp"
 #include "supervisor/cli/doctor/redaction.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/remote.hpp"

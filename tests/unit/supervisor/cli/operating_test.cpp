@@ -1,7 +1,7 @@
 // The parts of `doctor`, `logs` and `proxy` that need no node.
 #include <gmock/gmock.h>
 
-#include "supervisor/cli/doctor/peers.hpp"
+#include "supervisor/cli/doctor/checks.hpp"
 #include "supervisor/cli/doctor/redaction.hpp"
 #include "supervisor/cli/log_files.hpp"
 #include "supervisor/cli/proxy/session.hpp"
