@@ -9,5 +9,5 @@ endforeach()
 configure_file(page_files.cpp.in page_files.cpp @ONLY)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-fluxpg_module(fluxpg_ui cluster_state.cpp site.cpp ui.cpp ${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp)
+fluxpg_module(fluxpg_ui ui.cpp ${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp)
 target_link_libraries(fluxpg_ui PUBLIC fluxpg_ctl fluxpg_http_server PRIVATE nlohmann_json::nlohmann_json)

@@ -1,7 +1,11 @@
 #include "supervisor/cli/ui/ui.hpp"
 
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
 #include "supervisor/cli/terminal.hpp"
-#include "supervisor/cli/ui/site.hpp"
+#include "supervisor/cli/ui/page_files.hpp"
+#include "supervisor/daemon/os/json.hpp"
 
 namespace fluxpg::cli::ui {
 
@@ -13,6 +17,44 @@ constexpr Duration kWatchedPeriod = milliseconds(500);
 constexpr Duration kUnwatchedPeriod = seconds(2);
 constexpr Duration kWatchedFor = seconds(5);
 constexpr Duration kServeSlice = milliseconds(25);  // an answer of a daemon waits at most this long
+
+// The browser then loads nothing from elsewhere, runs no inline script but that of index.html, and
+// refuses to read a string as markup.
+constexpr const char* kContentPolicy =
+    "default-src 'none'; script-src 'self' 'sha256-SeYyNs4mUkrMNjeRo00rP284zUct4HN3cndOXE9hGcA='; "
+    "style-src 'self'; img-src 'self'; "
+    "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'";
+
+nlohmann::json object_or_null(const std::string& text) {
+  nlohmann::json value = nlohmann::json::parse(text, nullptr, false);
+  if (!value.is_object())
+    value = nullptr;
+  return value;
+}
+
+const char* media_type(const std::string& path) {
+  if (path.ends_with(".html"))
+    return "text/html; charset=utf-8";
+  if (path.ends_with(".css"))
+    return "text/css; charset=utf-8";
+  return path.ends_with(".svg") ? "image/svg+xml" : "text/javascript; charset=utf-8";
+}
+
+http::Page content(const http::Visit& visit, const ClusterState& state, const Now& now) {
+  if (!is_loopback_host(visit.host))
+    return {403,
+            "Open this page as 127.0.0.1 or localhost, from another machine through `ssh -L`.\n"};
+  if (visit.path == "/state.json")
+    return {200, state.json(now), "application/json"};
+  if (visit.path == "/events.json")
+    return {200, state.events().json(), "application/json"};
+  const std::string path = visit.path == "/" ? "/index.html" : visit.path;
+  const std::string_view file = page_file(path);
+  if (file.empty())
+    return {404, "There is only one page: /\n"};
+  return {200, std::string(file), media_type(path)};
+}
 
 Now read_clocks() {
   return {boot_now(), {}, wall_now()};
@@ -28,6 +70,73 @@ void announce(const Endpoint& where) {
 }
 
 }  // namespace
+
+void ClusterState::take(const NodeAnswer& answer, const Now& now) {
+  Report& report = reports_[answer.from];
+  report.name = answer.name;
+  if (answer.request.verb == "events") {
+    if (answer.reply)
+      events_.take(*answer.reply, unix_ms(now.wall));
+  } else if (answer.request.verb == "matrix") {
+    if (answer.reply)
+      report.matrix = answer.reply->body;
+  } else if (const auto view =
+                 view_in(answer.reply, "The status of " + answer.name + " is not understood.")) {
+    report.status = answer.reply->body;
+    report.heard = now.boot;
+    report.error.clear();
+  } else {
+    report.error = view.error();
+  }
+}
+
+void ClusterState::keep_only(const Roster& roster) {
+  // A node with two addresses keeps its last status when the other address begins to count.
+  for (const auto& [at, report] : reports_) {
+    if (roster.counts(at))
+      continue;
+    for (const Endpoint& other : roster.to_ask()) {
+      if (roster.name(other) == report.name && roster.counts(other))
+        reports_.try_emplace(other, report);
+    }
+  }
+  std::erase_if(reports_, [&roster](const auto& entry) { return !roster.counts(entry.first); });
+}
+
+std::string ClusterState::json(const Now& now) const {
+  auto reports = nlohmann::json::array();
+  for (const auto& [at, report] : reports_) {
+    reports.push_back({{"name", report.name},
+                       {"age_ms", report.status.empty() ? 0 : to_ms(now.boot - report.heard)},
+                       {"error", report.error},
+                       {"status", object_or_null(report.status)},
+                       {"matrix", object_or_null(report.matrix)}});
+  }
+  std::string revision;
+  for (const std::string& part : events_.request().args)
+    revision += part + " ";
+  const nlohmann::json state{{"now_ms", unix_ms(now.wall)},
+                             {"events_revision", revision},
+                             {"reports", std::move(reports)}};
+  return daemon::ascii_json(state);
+}
+
+bool is_loopback_host(std::string host) {
+  const std::size_t last = host.find_last_not_of("0123456789");
+  if (last != std::string::npos && host[last] == ':')
+    host.resize(last);
+  host = lower_case(host);
+  return host == "localhost" || host == "[::1]" || (is_ipv4(host) && host.starts_with("127."));
+}
+
+http::Page respond(const http::Visit& visit, const ClusterState& state, const Now& now) {
+  http::Page page = content(visit, state, now);
+  page.headers = {{"Content-Security-Policy", kContentPolicy},
+                  {"X-Content-Type-Options", "nosniff"},
+                  {"Cross-Origin-Resource-Policy", "same-origin"},
+                  {"Cache-Control", "no-store"}};
+  return page;
+}
 
 Failure serve_page(const Target& target, const std::string& listen) {
   const auto where = http::listen_endpoint(listen);

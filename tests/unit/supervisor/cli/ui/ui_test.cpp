@@ -1,7 +1,7 @@
 // The parts of `fluxpgctl ui` without I/O: which nodes it asks, what it keeps, and what it serves.
-#include <gmock/gmock.h>
+#include "supervisor/cli/ui/ui.hpp"
 
-#include "supervisor/cli/ui/site.hpp"
+#include <gmock/gmock.h>
 
 namespace fluxpg::cli::ui {
 namespace {
