@@ -8,6 +8,10 @@
 
 namespace fluxpg::proxy {
 
+// PostgreSQL offers to bind the password to its TLS connection, which ends here. A client without
+// TLS takes that offer for an attack. Returns the server's message without it.
+std::string without_channel_binding(const std::string& message);
+
 struct Request {
   std::string authority;  // the file with the cluster's public certificate
   std::string listen = "127.0.0.1:15432";

@@ -4,7 +4,7 @@
 #include "supervisor/cli/doctor/checks.hpp"
 #include "supervisor/cli/doctor/redaction.hpp"
 #include "supervisor/cli/log_files.hpp"
-#include "supervisor/cli/proxy/session.hpp"
+#include "supervisor/cli/proxy/proxy.hpp"
 
 namespace fluxpg::doctor {
 namespace {
