@@ -98,7 +98,7 @@ READERS = {
                                                          "upgrade/rehearsal", "common/refusals", "common/wal_files", "copy_end"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/probes/diagnosis/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
-    "supervisor/daemon/output/logs/assembler.cpp": "Python",
+    "supervisor/daemon/output/logs/log_relay.cpp": "Python",
     "supervisor/daemon/output/alerts/webhook.cpp": "curl",
     "supervisor/daemon/clients/patroni_client.cpp": "Patroni",
     "database/patroni/fluxpg_patroni/clone.py": "Patroni",
