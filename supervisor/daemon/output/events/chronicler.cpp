@@ -1,11 +1,13 @@
 #include "supervisor/daemon/output/events/chronicler.hpp"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/search.hpp"
+#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/plain_text.hpp"
-#include "supervisor/daemon/output/events/details.hpp"
+#include "supervisor/daemon/output/report/decision.hpp"
 
 namespace fluxpg::daemon::events {
 
@@ -42,6 +44,52 @@ std::optional<Work> work_of(const supervisor::Activity& doing, const std::string
 
 std::string code_field(const supervisor::Problem& problem) {
   return std::string(R"("code":")") + problem.code.text() + '"';
+}
+
+nlohmann::json vote_details(const verdict::Vote& vote, const report::Names& names) {
+  auto evidence = nlohmann::json::array();
+  for (const verdict::Evidence& one : vote.evidence)
+    evidence.push_back({{"kind", one.kind}, {"outcome", one.outcome}, {"ms", one.ms}});
+  return {{"name", report::name_of(vote.node, names)},
+          {"vote", to_text(vote.choice)},
+          {"listing", to_text(vote.listing)},
+          {"reason", vote.reason},
+          {"evidence", evidence}};
+}
+
+timeline::Event decision_event(const record::Record& decision,
+                               const supervisor::NodeStatus& status) {
+  const record::Change& change = decision.change;
+  const bool removal = change.kind == record::Kind::kRemove;
+  const bool done = decision.outcome == record::Outcome::kDone;
+  timeline::Event event;
+  event.kind = !done ? "decision" : removal ? "removal" : "join";
+  event.level = removal && !change.is_voluntary() ? "warning" : "info";
+  event.node = change.name;
+  event.text = report::subject(change) + " " + report::what_happened(decision) + ": " +
+               (done ? change.reason : decision.detail);
+  event.key = "decision " + to_text(decision.electorate.cluster) + " " +
+              std::to_string(decision.epoch.value);
+  event.unique = true;
+  const report::Names names = report::names(status);
+  const std::int64_t began_ms = decision.certificate.ballot.id
+                                    ? unix_ms(decision.certificate.ballot.opened_at)
+                                    : decision.decided_at_ms;
+  nlohmann::json details{{"epoch", decision.epoch.value},
+                         {"rule", to_text(change.rule)},
+                         {"reason", change.reason},
+                         {"outcome", report::outcome(decision)},
+                         {"remover", report::name_of(decision.remover, names)},
+                         {"voters", decision.electorate.voters.size()},
+                         {"needed", decision.electorate.majority()},
+                         {"votes", nlohmann::json::array()}};
+  // Both times are of one clock.
+  if (decision.closed_by == decision.remover && decision.closed_at_ms >= began_ms)
+    details["seconds"] = static_cast<double>(decision.closed_at_ms - began_ms) / 1000;
+  for (const verdict::Vote& vote : decision.certificate.votes)
+    details["votes"].push_back(vote_details(vote, names));
+  event.details = ascii_json(details);
+  return event;
 }
 
 }  // namespace
@@ -213,6 +261,21 @@ std::vector<timeline::Event> Chronicler::look(const Now& now, const NodeStatus& 
   for (timeline::Event& event : noted_)
     event.text = plain_text(event.text, kMaxEventText);
   return std::exchange(noted_, {});
+}
+
+std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::int64_t now_ms,
+                                            bool on_primary) {
+  const auto newest = static_cast<std::int64_t>(figures["newest"]),
+             bytes = static_cast<std::int64_t>(figures["bytes"]);
+  if (newest <= 0)
+    return std::nullopt;
+  const std::string text = "a backup of " + std::to_string(bytes / 1'000'000) + " MB is complete";
+  timeline::Event event{std::min(newest, now_ms / 1000) * 1000, "backup", "info", "", text,
+                        "backup " + std::to_string(newest)};
+  event.details = ascii_json(nlohmann::json{{"bytes", bytes}});
+  event.unique = true;
+  event.hearsay = !on_primary;  // the time is of the primary's clock
+  return event;
 }
 
 }  // namespace fluxpg::daemon::events

@@ -53,4 +53,8 @@ class Chronicler {
   std::set<std::string> named_;  // problems that an event has told
 };
 
+// From the backup program's figures. nullopt: there is no backup.
+std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::int64_t now_ms,
+                                            bool on_primary);
+
 }  // namespace fluxpg::daemon::events

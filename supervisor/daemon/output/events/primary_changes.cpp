@@ -1,6 +1,11 @@
 #include "supervisor/daemon/output/events/primary_changes.hpp"
 
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
 #include "base/search.hpp"
+#include "supervisor/daemon/os/json.hpp"
+#include "supervisor/daemon/os/plain_text.hpp"
 
 namespace fluxpg::daemon::events {
 
@@ -26,6 +31,55 @@ const MemberRow* acting_primary(const NodeStatus& status) {
   return found->vitals->commits || (found->vitals->answers && status.leader_key == found->name)
              ? found
              : nullptr;
+}
+
+// Returns the same in words. The new primary measures the parts exactly, whereas this node only
+// looks once a second.
+std::string add_duration(const Succession& change, nlohmann::json& details) {
+  if (change.replaced && !change.replaced->parts.empty()) {
+    double sum_ms = 0;
+    for (const record::TimePart& part : change.replaced->parts) {
+      sum_ms += static_cast<double>(part.ms);
+      details["parts"].push_back(
+          {{"name", part.name}, {"seconds", static_cast<double>(part.ms) / 1000}});
+    }
+    details["seconds"] = sum_ms / 1000;
+    const std::string text = record::to_text(change.replaced->parts);
+    return " in " + text.substr(0, text.find(':'));
+  }
+  if (!change.gap)
+    return "";
+  const seconds gap = std::max(std::chrono::round<seconds>(*change.gap), seconds(1));
+  details["seconds"] = gap.count();
+  return " in about " + whole_seconds(gap);
+}
+
+// The caller sets the time.
+timeline::Event succession_event(const Succession& change, ClusterId cluster) {
+  const std::string key =
+      "primary " + change.to + " " + to_text(cluster) + " " + std::to_string(change.timeline);
+  timeline::Event event{0, "primary", "info", change.to, change.to + " is the primary", key};
+  event.unique = true;
+  event.hearsay = !change.gap;
+  nlohmann::json details{{"to", change.to}};
+  if (!change.from.empty())
+    details["from"] = change.from;
+  if (change.replaced || change.kind == Succession::Kind::kFailover) {
+    const std::string reason = change.replaced ? plain_text(record::reason(*change.replaced), 500)
+                                               : "it lost Patroni's leader key";
+    event.kind = "failover";
+    event.level = "warning";
+    event.text = change.to + " replaced " + change.from + " as the primary" +
+                 add_duration(change, details) + ": " + reason;
+    details["reason"] = reason;
+    if (change.replaced)
+      details["promised_by"] = change.replaced->promised_by;
+  } else if (change.kind == Succession::Kind::kPlanned) {
+    event.kind = "switchover";
+    event.text = change.from + " handed over to " + change.to + add_duration(change, details);
+  }
+  event.details = ascii_json(details);
+  return event;
 }
 
 }  // namespace

@@ -5,9 +5,24 @@
 #include <map>
 #include <vector>
 
-#include "supervisor/daemon/output/events/details.hpp"
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/daemon/output/status/event.hpp"
 
 namespace fluxpg::daemon::events {
+
+struct Succession {
+  enum class Kind : std::uint8_t {
+    kUnknown,
+    kPlanned,
+    kFailover
+  } kind = Kind::kUnknown;
+  std::string from;  // empty: not known
+  std::string to;
+  std::uint64_t timeline = 0;
+  // Since the old primary last worked; nullopt: this node was not there.
+  std::optional<Duration> gap;
+  std::optional<record::ReplacedPrimary> replaced;
+};
 
 // PostgreSQL's timeline on that node; 0: unknown.
 using TimelineOf = std::function<std::uint64_t(const NodeId&)>;
