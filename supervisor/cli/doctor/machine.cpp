@@ -4,6 +4,7 @@
 #include <sys/statvfs.h>
 
 #include <cstring>
+#include <format>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -55,7 +56,7 @@ Finding examine_volume(const std::string& folder) {
   const Duration took = cli::boot_now() - began;
   const std::uint64_t free = std::uint64_t{space.f_bavail} * space.f_frsize;
   if (free < kLeastFreeBytes) {
-    return found(Outcome::kFailed, folder + " has only " + std::to_string(free >> 20) + " MB free",
+    return found(Outcome::kFailed, std::format("{} has only {} MB free", folder, free >> 20),
                  "Free space there, or enlarge the disk, which is hdd on Flux");
   }
   if (const std::string why = daemon::why_not_lasting(folder); !why.empty())
@@ -64,7 +65,7 @@ Finding examine_volume(const std::string& folder) {
                  kCureOfVolumes);
   if (took > kSlowSync) {
     return found(Outcome::kWarning,
-                 "One write to " + folder + " has taken " + std::to_string(to_ms(took)) + " ms",
+                 std::format("One write to {} has taken {} ms", folder, to_ms(took)),
                  "If that lasts, move this node to a host with a faster disk");
   }
   return found(Outcome::kOk,

@@ -1,6 +1,7 @@
 // Fills in docker/flux-app.json. The limits are those of FluxOS for version 8 of the specification.
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
@@ -52,7 +53,7 @@ std::string misread_image(const std::string& image) {
   if (path != lower_case(path))
     return "Flux misreads capital letters in the path of --image: use lower case.";
   if (std::ranges::count(path, '/') >= kDeepestImage)
-    return "Flux allows " + std::to_string(kDeepestImage) + " parts in the path of --image.";
+    return std::format("Flux allows {} parts in the path of --image.", kDeepestImage);
   return "";
 }
 
@@ -61,7 +62,7 @@ std::string broken_limit(const Request& request, const Deployment& deployment) {
   if (request.app.starts_with("flux") || request.app.starts_with("zel"))
     return "Flux allows no app name that begins with flux or zel.";
   if (request.image.size() > kLongestImage)
-    return "Flux allows " + std::to_string(kLongestImage) + " characters for --image.";
+    return std::format("Flux allows {} characters for --image.", kLongestImage);
   if (!request.image.empty() &&
       request.image.find(':', request.image.rfind('/') + 1) >= request.image.size() - 1)
     return "Flux needs a tag in --image, as in registry.example.com/fluxpg:1.";
@@ -74,17 +75,17 @@ std::string broken_limit(const Request& request, const Deployment& deployment) {
   if (!is_allowed(request.hdd, 1, 820))
     return "Flux allows --hdd from 1 to 820 GB, in steps of 1.";
   if (deployment.variables.size() > kMostVariables) {
-    return "Flux allows " + std::to_string(kMostVariables) + " variables, and these are " +
-           std::to_string(deployment.variables.size()) + ": --set NAME= removes one.";
+    return std::format("Flux allows {} variables, and these are {}: --set NAME= removes one.",
+                       kMostVariables, deployment.variables.size());
   }
   for (const auto& [name, value] : deployment.variables) {
     if (name.size() + 1 + value.size() > kLongestVariable)
-      return "Flux allows " + std::to_string(kLongestVariable) +
-             " characters for a variable with its name, and " + name + " has more.";
+      return std::format("Flux allows {} characters for a variable with its name, and {} has more.",
+                         kLongestVariable, name);
   }
   for (const int port : in_order(deployment.settings.host_ports)) {
     if (is_banned(port))
-      return "Flux does not open port " + std::to_string(port) + " for an app: choose another one.";
+      return std::format("Flux does not open port {} for an app: choose another one.", port);
   }
   return "";
 }

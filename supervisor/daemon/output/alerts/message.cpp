@@ -1,5 +1,7 @@
 #include "supervisor/daemon/output/alerts/message.hpp"
 
+#include <format>
+
 #include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::daemon::alerts {
@@ -15,8 +17,8 @@ Message headed(const NodeStatus& status, const std::string& kind, const std::str
 }
 
 std::string standing(const NodeStatus& status) {
-  std::string text = status.self_name + " sees " + std::to_string(status.voters_live) + " of " +
-                     std::to_string(status.voters) + " voters live.";
+  std::string text = std::format("{} sees {} of {} voters live.", status.self_name,
+                                 status.voters_live, status.voters);
   if (status.health() == supervisor::Health::kMajorityLost)
     return text +
            " Writes have stopped, unless the others are only cut off from it. `fluxpgctl status "
@@ -78,9 +80,8 @@ Message health_message(const Told& told, Gravity gravity, const NodeStatus& stat
 }
 
 Message failover_message(const std::vector<timeline::Event>& failovers, const NodeStatus& status) {
-  const std::string title = failovers.size() == 1
-                                ? "had a failover"
-                                : "had " + std::to_string(failovers.size()) + " failovers";
+  const std::string title =
+      failovers.size() == 1 ? "had a failover" : std::format("had {} failovers", failovers.size());
   Message message =
       headed(status, "failover", events::digest(failovers.back().key), "warning", title);
   for (const timeline::Event& failover : failovers)

@@ -1,6 +1,7 @@
 #include "supervisor/daemon/output/events/chronicler.hpp"
 
 #include <algorithm>
+#include <format>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -68,8 +69,8 @@ timeline::Event decision_event(const record::Record& decision,
   event.node = change.name;
   event.text = report::subject(change) + " " + report::what_happened(decision) + ": " +
                (done ? change.reason : decision.detail);
-  event.key = "decision " + to_text(decision.electorate.cluster) + " " +
-              std::to_string(decision.epoch.value);
+  event.key =
+      std::format("decision {} {}", to_text(decision.electorate.cluster), decision.epoch.value);
   event.unique = true;
   const report::Names names = report::names(status);
   const std::int64_t began_ms = decision.certificate.ballot.id
@@ -178,7 +179,7 @@ void Chronicler::note_upgrade(const NodeStatus& status) {
     return;
   if (major_ != 0 && status.postgres_major > major_)
     note("upgrade", "info", "",
-         status.app + " now has PostgreSQL " + std::to_string(status.postgres_major));
+         std::format("{} now has PostgreSQL {}", status.app, status.postgres_major));
   major_ = status.postgres_major;
 }
 
@@ -207,8 +208,8 @@ void Chronicler::note_health(const NodeStatus& status) {
     return;
   const std::string state =
       name_of(gravity, {"is healthy", "is degraded", "cannot commit", "is without a majority"});
-  std::string text = status.app + " " + state + ", " + std::to_string(status.voters_live) + " of " +
-                     std::to_string(status.voters) + " voters live";
+  std::string text = std::format("{} {}, {} of {} voters live", status.app, state,
+                                 status.voters_live, status.voters);
   if (!status.problems.empty()) {
     text += ": " + status.problems.front().text;
     named_.insert(fingerprint(status.problems.front()));

@@ -2,6 +2,7 @@
 #include <fluxpg/contract.h>
 
 #include <algorithm>
+#include <format>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -120,8 +121,7 @@ class EventsOutput final : public Output {
     }
     const std::string& self = around_.self.name;
     for (const std::string& cancel : cancels) {
-      const std::string text =
-          plain_text(std::string(self).append(" ").append(cancel), kLongestCancel);
+      const std::string text = plain_text(std::format("{} {}", self, cancel), kLongestCancel);
       add({unix_ms(last_.wall), "cancel", "warning", self, text, text});
     }
   }
@@ -134,8 +134,8 @@ class EventsOutput final : public Output {
           Level::kWarning,
           path_ + " is of a newer release. Until you delete it, a restart forgets new events.");
     if (loaded.damaged_lines != 0)
-      log.write(Level::kWarning, path_ + " is damaged. This node skips " +
-                                     std::to_string(loaded.damaged_lines) + " of its lines.");
+      log.write(Level::kWarning, std::format("{} is damaged. This node skips {} of its lines.",
+                                             path_, loaded.damaged_lines));
     changed();
     return !loaded.newer_format;
   }

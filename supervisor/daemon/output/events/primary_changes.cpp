@@ -1,6 +1,7 @@
 #include "supervisor/daemon/output/events/primary_changes.hpp"
 
 #include <algorithm>
+#include <format>
 #include <nlohmann/json.hpp>
 
 #include "base/search.hpp"
@@ -57,7 +58,7 @@ std::string add_duration(const Succession& change, nlohmann::json& details) {
 // The caller sets the time.
 timeline::Event succession_event(const Succession& change, ClusterId cluster) {
   const std::string key =
-      "primary " + change.to + " " + to_text(cluster) + " " + std::to_string(change.timeline);
+      std::format("primary {} {} {}", change.to, to_text(cluster), change.timeline);
   timeline::Event event{0, "primary", "info", change.to, change.to + " is the primary", key};
   event.unique = true;
   event.hearsay = !change.gap;

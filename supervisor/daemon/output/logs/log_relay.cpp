@@ -3,6 +3,7 @@
 #include <fluxpg/contract.h>
 
 #include <cctype>
+#include <format>
 #include <fstream>
 #include <utility>
 
@@ -155,8 +156,8 @@ std::vector<Entry> Throttle::summaries(TimePoint now) {
     if (kind.shown.empty() || kind.repeats == 0 || (now - kind.since < kind.rest && !has_ended))
       continue;
     Entry summary = kind.last;
-    summary.text.insert(0, std::to_string(kind.repeats) + " more like this in " +
-                               whole_seconds(now - kind.since) + ": ");
+    summary.text.insert(
+        0, std::format("{} more like this in {}: ", kind.repeats, whole_seconds(now - kind.since)));
     if (pay(kind.last, now))
       result.push_back(std::move(summary));
     kind.since = now;

@@ -1,16 +1,16 @@
 #include "supervisor/daemon/output/report/certificate.hpp"
 
 #include <algorithm>
+#include <format>
 #include <set>
 
 namespace fluxpg::report {
 namespace {
 
 std::string signed_what(const record::Record& record, const CertificateCheck& check) {
-  return std::to_string(check.agreeing) + " of " + std::to_string(record.electorate.voters.size()) +
-         " voters validly signed " +
-         (record.certificate.ballot.is_voluntary() ? "that it may leave, " : "\"dead\", ") +
-         std::to_string(check.needed);
+  const char* what = record.certificate.ballot.is_voluntary() ? "that it may leave" : "\"dead\"";
+  return std::format("{} of {} voters validly signed {}, {}", check.agreeing,
+                     record.electorate.voters.size(), what, check.needed);
 }
 
 std::string verdict_on(const record::Record& record, const CertificateCheck& check,

@@ -1,5 +1,7 @@
 // Shows what an operator must know before `recover`: the remaining copies, the lost voters, and
 // what the command would do.
+#include <format>
+
 #include "base/text.hpp"
 #include "supervisor/daemon/output/report/decision.hpp"
 #include "supervisor/daemon/output/report/text.hpp"
@@ -46,10 +48,9 @@ std::string recover_text(const NodeStatus& s, const std::string& obstacle,
                          const TextOptions& options) {
   if (!s.loss)
     return obstacle + "\n";
-  std::string text = printable(s.app) + ": etcd cluster " + to_text(s.loss->cluster) +
-                     " has lost its majority, " + std::to_string(s.loss->live) + " of " +
-                     std::to_string(s.loss->voters) + " voters answer, " +
-                     std::to_string(s.loss->needed) + " are needed\n";
+  std::string text = std::format(
+      "{}: etcd cluster {} has lost its majority, {} of {} voters answer, {} are needed\n",
+      printable(s.app), to_text(s.loss->cluster), s.loss->live, s.loss->voters, s.loss->needed);
   text += "\nLost\n";
   for (const LostVoter& v : s.loss->lost) {
     const std::string listed =

@@ -39,7 +39,7 @@ std::string headline(const NodeStatus& s) {
   std::string text =
       std::to_string(s.voters_live) + " of " + plural(s.voters, "voter live", "voters live");
   if (s.health() == Health::kMajorityLost)
-    return text + ", " + std::to_string(s.voters / 2 + 1) + " are needed: etcd accepts no change";
+    return std::format("{}, {} are needed: etcd accepts no change", text, s.voters / 2 + 1);
   if (s.failures_survivable <= 0)
     return text + ", survives NO further failure";
   return text + ", survives " +
@@ -114,10 +114,10 @@ std::string ballot(const supervisor::BallotView& b, const Names& known,
   const std::string victim =
       b.victim_name.empty() ? to_text(b.victim) : b.victim_name + " (" + to_text(b.victim) + ")";
   std::string text = heading("\nLatest ballot", options);
-  text += item(victim + ", " + span(b.seconds_ago) + " ago: " + to_text(b.state) + ", " +
-                   std::to_string(b.agreeing) + " of " + std::to_string(b.needed) +
-                   " dead votes needed" + (b.detail.empty() ? "" : "; " + b.detail),
-               options);
+  text += item(
+      std::format("{}, {} ago: {}, {} of {} dead votes needed{}", victim, span(b.seconds_ago),
+                  to_text(b.state), b.agreeing, b.needed, b.detail.empty() ? "" : "; " + b.detail),
+      options);
   for (const verdict::Vote& vote : b.votes) {
     text += item(name_of(vote.node, known) + " (" + to_text(vote.voter) + ") says " +
                      to_text(vote.choice) + (vote.reason.empty() ? "" : ": " + vote.reason),
@@ -149,7 +149,7 @@ std::string local_share(const supervisor::LocalReads& reads) {
   const std::uint64_t crossed = reads.trips.primary_last_minute;
   // Rounding must not claim that nothing has crossed the network.
   const long percent = std::min(std::lround(100 * *reads.trips.share), crossed > 0 ? 99L : 100L);
-  return std::to_string(percent) + " % of trips, " + std::to_string(crossed) + "/min to primary";
+  return std::format("{} % of trips, {}/min to primary", percent, crossed);
 }
 
 std::string local_reads(const supervisor::MemberRow& row) {
@@ -210,8 +210,8 @@ std::string free_space(const supervisor::Volume& volume) {
 
 std::string last_decision(const record::Record& r, const TextOptions& options) {
   return heading("\nLast decision", options) +
-         item(utc(r.decided_at_ms) + ", epoch " + std::to_string(r.epoch.value) + ", rule " +
-                  to_text(r.change.rule) + ": " + subject(r.change) + " " + what_happened(r),
+         item(std::format("{}, epoch {}, rule {}: {} {}", utc(r.decided_at_ms), r.epoch.value,
+                          to_text(r.change.rule), subject(r.change), what_happened(r)),
               options);
 }
 

@@ -1,5 +1,6 @@
 // Writes members, links and decisions as tables.
 #include <algorithm>
+#include <format>
 
 #include "base/check.hpp"
 #include "supervisor/daemon/output/report/decision.hpp"
@@ -13,7 +14,7 @@ std::string or_dash(const std::string& text) {
 }
 
 std::string ordinal(std::size_t index) {
-  return std::string("#").append(std::to_string(index + 1));
+  return std::format("#{}", index + 1);
 }
 
 std::string link(const supervisor::MatrixLink& link) {

@@ -81,7 +81,7 @@ std::string span(double seconds) {
 
 std::string gigabytes(std::uint64_t bytes) {
   const std::uint64_t tenths = bytes / 100'000'000;
-  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " GB";
+  return std::format("{}.{} GB", tenths / 10, tenths % 10);
 }
 
 std::string paint(std::string_view text, Color color, const TextOptions& options) {
