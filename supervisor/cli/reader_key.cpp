@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "base/text.hpp"
+#include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/terminal.hpp"
 
 namespace fluxpg::cli {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "supervisor/cli/all_nodes.hpp"
+#include "supervisor/cli/remote.hpp"
 
 namespace fluxpg::cli {
 

@@ -6,7 +6,6 @@
 #include <cstring>
 #include <format>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
 #include "base/descriptor.hpp"
 #include "supervisor/cli/connection.hpp"

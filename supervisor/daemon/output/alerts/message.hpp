@@ -1,6 +1,8 @@
 // Words the alerts.
 #pragma once
 
+#include <vector>
+
 #include "supervisor/daemon/output/alerts/notice.hpp"
 #include "supervisor/daemon/output/status/event.hpp"
 

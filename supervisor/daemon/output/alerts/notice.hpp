@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "supervisor/daemon/output/events/problems.hpp"
 

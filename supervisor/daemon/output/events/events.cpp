@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/search.hpp"
-#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 #include "supervisor/daemon/os/plain_text.hpp"

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <format>
 
-#include "base/check.hpp"
 #include "supervisor/daemon/output/report/decision.hpp"
 #include "supervisor/daemon/output/report/text.hpp"
 

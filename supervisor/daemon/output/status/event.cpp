@@ -4,8 +4,6 @@
 #include <nlohmann/json.hpp>
 
 #include "base/input.hpp"
-#include "base/text.hpp"
-#include "supervisor/daemon/output/report/text.hpp"
 
 namespace fluxpg::daemon::timeline {
 
