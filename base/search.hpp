@@ -1,7 +1,8 @@
-// Searches in containers without iterators.
+// Searches in containers without iterators, and in lists of types.
 #pragma once
 
 #include <algorithm>
+#include <concepts>
 
 namespace fluxpg {
 
@@ -17,4 +18,6 @@ bool contains(const Range& range, const Value& value) {
   return std::ranges::find(range, value) != range.end();
 }
 
+template <class Type, class... Types>
+concept OneOf = (std::same_as<Type, Types> || ...);
 }  // namespace fluxpg

@@ -7,6 +7,7 @@
 
 #include "simulation/sim/simulation.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::simulation {
 

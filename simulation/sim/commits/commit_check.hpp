@@ -6,7 +6,7 @@
 
 #include "simulation/sim/simulation.hpp"
 #include "simulation/sim/wal.hpp"
-#include "supervisor/core/record/loss.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::simulation {
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <concepts>
 
+#include "base/search.hpp"
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/core/agent/announcement.hpp"
 #include "supervisor/core/agent/peer_cache.hpp"
@@ -28,8 +29,6 @@
 
 namespace fluxpg::supervisor {
 
-template <class Tag, class... Tags>
-concept OneOf = (std::same_as<Tag, Tags> || ...);
 template <class Each>
 concept ForUpkeep = requires(Upkeep& upkeep, const Now& now, const Each& input) {
   upkeep.take(now, input);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "supervisor/core/record/claimed_timeline.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -10,7 +10,6 @@
 
 #include "gossip/verdict/tally.hpp"
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/record/loss.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/record.hpp"
 

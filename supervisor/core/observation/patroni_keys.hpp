@@ -3,6 +3,7 @@
 
 #include "etcdctl-adapter/types.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -1,2 +1,2 @@
-fluxpg_module(fluxpg_record claimed_timeline.cpp json.cpp keys.cpp loss.cpp patroni_cluster.cpp patroni_config.cpp)
+fluxpg_module(fluxpg_record json.cpp keys.cpp patroni_cluster.cpp patroni_config.cpp)
 target_link_libraries(fluxpg_record PUBLIC fluxpg_base fluxpg_verdict PRIVATE nlohmann_json::nlohmann_json)

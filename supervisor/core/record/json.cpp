@@ -1,6 +1,7 @@
 // Converts fluxpg's values in etcd to and from JSON. An operator or another version may have
 // written them, so everything is checked. Every field is always written, so a missing field means
 // that the value is damaged.
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "supervisor/core/record/record.hpp"
@@ -376,38 +377,22 @@ class Writer {
   OrderedJson json_;
 };
 
-// Replaces invalid UTF-8 by U+FFFD. Otherwise a strange text from a peer could prevent a decision
-// from being written.
-std::string dumped(const auto& value) {
-  return Writer::object(value).dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
-}
-
 }  // namespace
 
-std::string to_json(const Record& record) {
-  return dumped(record);
+// Replaces invalid UTF-8 by U+FFFD. Otherwise a strange text from a peer could prevent a decision
+// from being written.
+template <StoredValue Value>
+std::string to_json(const Value& value) {
+  return Writer::object(value).dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
 }
-std::string to_json(const RemoverKey& key) {
-  return dumped(key);
-}
-std::string to_json(const Binding& binding) {
-  return dumped(binding);
-}
-std::string to_json(const Founded& founded) {
-  return dumped(founded);
-}
-std::string to_json(const SetupProgress& progress) {
-  return dumped(progress);
-}
-std::string to_json(const RecoveryNotice& superseded) {
-  return dumped(superseded);
-}
-std::string to_json(const verdict::Ballot& ballot) {
-  return dumped(ballot);
-}
-std::string to_json(const verdict::Vote& vote) {
-  return dumped(vote);
-}
+template std::string to_json(const Record&);
+template std::string to_json(const RemoverKey&);
+template std::string to_json(const Binding&);
+template std::string to_json(const Founded&);
+template std::string to_json(const SetupProgress&);
+template std::string to_json(const RecoveryNotice&);
+template std::string to_json(const verdict::Ballot&);
+template std::string to_json(const verdict::Vote&);
 
 Expected<Record, std::string> record_from_json(std::string_view text) {
   return parsed<Record>(text, "record");
@@ -432,6 +417,25 @@ Expected<verdict::Ballot, std::string> ballot_from_json(std::string_view text) {
 }
 Expected<verdict::Vote, std::string> vote_from_json(std::string_view text) {
   return parsed<verdict::Vote>(text, "votes");
+}
+
+std::string to_json(const Loss& loss) {
+  const Json value{{"complete_until_ms", loss.complete_until_ms},
+                   {"at_ms", loss.at_ms},
+                   {"source", loss.source}};
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+Loss loss_from_json(std::string_view text) try {
+  // A later time would not fit into a WallPoint.
+  static constexpr std::int64_t kLatest = std::int64_t{1} << 43;
+  const auto value = Json::parse(text);
+  const auto time = [&value](const char* field) {
+    return std::clamp(value.at(field).get<std::int64_t>(), std::int64_t{0}, kLatest);
+  };
+  return {time("complete_until_ms"), time("at_ms"), value.at("source")};
+} catch (const Json::exception&) {
+  return {};
 }
 
 }  // namespace fluxpg::record

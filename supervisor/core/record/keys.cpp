@@ -29,71 +29,27 @@ const char* to_text(Outcome outcome) {
 std::string prefix(const std::string& app) {
   return "/fluxpg/" + app + "/";
 }
-std::string record_key(const std::string& app) {
-  return prefix(app) + "record";
-}
-std::string remover_key(const std::string& app) {
-  return prefix(app) + "remover";
-}
-std::string referendum_key(const std::string& app) {
-  return prefix(app) + "referendum";
-}
-std::string votes_prefix(const std::string& app) {
-  return prefix(app) + "votes/";
-}
 std::string vote_key(const std::string& app, MemberId voter) {
   return votes_prefix(app) + to_text(voter);
-}
-std::string founded_key(const std::string& app) {
-  return prefix(app) + "founded";
-}
-std::string decision_prefix(const std::string& app) {
-  return prefix(app) + "re";
-}
-std::string patroni_initialize_key(const std::string& app) {
-  return "/service/" + app + "/initialize";
-}
-std::string patroni_config_key(const std::string& app) {
-  return "/service/" + app + "/config";
-}
-std::string patroni_sync_key(const std::string& app) {
-  return "/service/" + app + "/sync";
-}
-std::string patroni_written_key(const std::string& app) {
-  return prefix(app) + "patroni";
-}
-std::string paused_key(const std::string& app) {
-  return prefix(app) + "paused";
-}
-// 0.2.0 has this name for the maintenance lock of its repairs.
-std::string maintenance_lock_key(const std::string& app) {
-  return prefix(app) + "clone";
-}
-std::string moved_key(const std::string& app) {
-  return prefix(app) + "moved";
-}
-std::string setup_key(const std::string& app) {
-  return prefix(app) + "setup";
-}
-std::string superseded_prefix(const std::string& app) {
-  return prefix(app) + "superseded/";
 }
 std::string superseded_key(const std::string& app, ClusterId cluster) {
   return superseded_prefix(app) + to_text(cluster);
 }
-std::string nodes_prefix(const std::string& app) {
-  return prefix(app) + "nodes/";
-}
 std::string node_key(const std::string& app, MemberId member) {
   return nodes_prefix(app) + to_text(member);
 }
-std::string history_prefix(const std::string& app) {
-  return prefix(app) + "history/";
-}
-
 // Decimal, as etcd prints revisions. Sort by revision, not by key, to get the newest first.
 std::string history_key(const std::string& app, Epoch epoch) {
   return history_prefix(app) + std::to_string(epoch.value);
+}
+
+std::string promise_key(const std::string& app, const std::string& name) {
+  return promises_prefix(app) + name;
+}
+
+// So two nodes that tell of the same loss write one key.
+std::string loss_key(const std::string& app, const Loss& loss) {
+  return losses_prefix(app) + std::to_string(loss.complete_until_ms / 1000);
 }
 
 std::string signed_bytes(const RecoveryNotice& s) {

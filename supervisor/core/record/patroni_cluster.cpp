@@ -198,6 +198,14 @@ std::string to_text(const std::vector<TimePart>& parts) {
   return time(sum) + list;
 }
 
+std::string with_timeline_of(const std::string& old_sync, const std::string& sync) {
+  const auto old = Json::parse(old_sync, nullptr, false);
+  auto next = Json::parse(sync);
+  if (old.contains("timeline") && old.at("timeline").is_number_unsigned())
+    next["timeline"] = old.at("timeline");
+  return next.dump();
+}
+
 std::string with_absent(const std::string& sync, const std::vector<std::string>& nodes) {
   Json json = Json::parse(sync, nullptr, false);
   CHECK(json.is_object());
@@ -213,20 +221,6 @@ std::string unanimous_sync(const std::vector<std::string>& nodes) {
   CHECK(!nodes.empty());
   const std::string list = joined(nodes, ",");
   return as_text({{"leader", kLostPrimary}, {"sync_standby", list}, {"quorum", nodes.size() - 1}});
-}
-
-// EtcdView reads all keys that begin with "re" in one request.
-std::string replaced_key(const std::string& app) {
-  return prefix(app) + "replaced";
-}
-std::string patroni_prefix(const std::string& app) {
-  return "/service/" + app + "/";
-}
-std::string promises_prefix(const std::string& app) {
-  return prefix(app) + "promises/";
-}
-std::string promise_key(const std::string& app, const std::string& name) {
-  return promises_prefix(app) + name;
 }
 
 }  // namespace fluxpg::record

@@ -94,6 +94,10 @@ ReplacedPrimary replaced_from_json(std::string_view text);  // a malformed text 
 std::string reason(const ReplacedPrimary& replaced);
 std::string to_text(const std::vector<TimePart>& parts);  // "1.30 s: notice 1.00 s, promise 0.30 s"
 
+// Carries the timeline number of the last promotion from one value of /sync to the next, so that no
+// number is used twice. `old_sync` may be empty or malformed. `sync` is a JSON object.
+std::string with_timeline_of(const std::string& old_sync, const std::string& sync);
+
 // The same /sync, but these nodes take no part in the next election.
 std::string with_absent(const std::string& sync, const std::vector<std::string>& nodes);
 
@@ -106,11 +110,5 @@ std::string unanimous_sync(const std::vector<std::string>& nodes);
 // The value of /sync in which each commit waits for this one standby, or for none if the name is
 // empty.
 std::string sync_of_two(const std::string& primary, const std::string& standby);
-
-std::string replaced_key(const std::string& app);
-std::string patroni_prefix(const std::string& app);   // "/service/app/"
-std::string promises_prefix(const std::string& app);  // "/fluxpg/app/promises/"
-// Of the node with this name.
-std::string promise_key(const std::string& app, const std::string& name);
 
 }  // namespace fluxpg::record

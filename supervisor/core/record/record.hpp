@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "base/search.hpp"
 #include "gossip/verdict/types.hpp"
 
 namespace fluxpg::record {
@@ -153,59 +154,78 @@ struct RecoveryNotice {
 };
 std::string signed_bytes(const RecoveryNotice& superseded);
 
+// /fluxpg/{app}/recoveries/{unix time}: acknowledged commits may be missing.
+struct Loss {
+  std::int64_t complete_until_ms = 0;  // unix time; the database has all commits from before
+  std::int64_t at_ms = 0;              // when the cluster went on
+  std::string source = {};             // the node whose copy it went on from; empty: the backups
+  bool operator==(const Loss&) const = default;
+};
+
 const char* to_text(Kind kind);              // "remove", "add-learner", "promote"
 const char* to_text(Rule rule);              // the names in KEYS.md, such as "unlisted"
 Rule rule_from_text(std::string_view text);  // kNone: only a newer version knows the rule
 // Empty: open; otherwise "done", "refuted", "void" or "refused".
 const char* to_text(Outcome outcome);
 
-// Names of the keys.
+// A key that each app has, or the common beginning of several. `setup_key(app)` is the whole name.
+struct KeyName {
+  const char* name;
+  const char* root = "/fluxpg/";
+  std::string operator()(const std::string& app) const { return root + app + "/" + name; }
+};
+
 std::string prefix(const std::string& app);  // "/fluxpg/{app}/"
-std::string record_key(const std::string& app);
-std::string remover_key(const std::string& app);
+// EtcdView reads the five keys after this one in one request.
+constexpr KeyName decision_prefix{"re"};
+constexpr KeyName record_key{"record"};
+constexpr KeyName remover_key{"remover"};
+constexpr KeyName replaced_key{"replaced"};
+constexpr KeyName losses_prefix{"recoveries/"};
 // A ballot that gossip could not deliver, and the voters' answers. All belong to the remover's
 // lease.
-std::string referendum_key(const std::string& app);
-std::string votes_prefix(const std::string& app);
-std::string vote_key(const std::string& app, MemberId voter);
-// Common beginning of the record, remover, referendum and replaced
-// keys, so that one read gets all of them.
-std::string decision_prefix(const std::string& app);
-std::string founded_key(const std::string& app);
-std::string setup_key(const std::string& app);
-// Exists while a replica is cloned again; the value is the node's id.
-std::string maintenance_lock_key(const std::string& app);
-std::string moved_key(const std::string& app);  // exists for hours after a planned switchover
-std::string superseded_prefix(const std::string& app);
-std::string superseded_key(const std::string& app, ClusterId cluster);
-std::string paused_key(const std::string& app);  // exists while an operator has paused evictions
+constexpr KeyName referendum_key{"referendum"};
+constexpr KeyName votes_prefix{"votes/"};
+constexpr KeyName founded_key{"founded"};
+constexpr KeyName setup_key{"setup"};
+constexpr KeyName maintenance_lock_key{"clone"};  // 0.2.0 has this name for the lock of its repairs
+constexpr KeyName moved_key{"moved"};             // exists for hours after a planned switchover
+constexpr KeyName paused_key{"paused"};           // exists while an operator has paused evictions
+constexpr KeyName superseded_prefix{"superseded/"};
+constexpr KeyName nodes_prefix{"nodes/"};
+constexpr KeyName history_prefix{"history/"};
+constexpr KeyName promises_prefix{"promises/"};
+// What fluxpg wrote to Patroni's configuration last; see patroni_config.hpp.
+constexpr KeyName patroni_written_key{"patroni"};
+
+constexpr KeyName patroni_prefix{"", "/service/"};
+constexpr KeyName patroni_leader_key{"leader", patroni_prefix.root};
 // PostgreSQL's system identifier, after the database was created.
-std::string patroni_initialize_key(const std::string& app);
+constexpr KeyName patroni_initialize_key{"initialize", patroni_prefix.root};
 // Patroni's dynamic configuration; shows whether Patroni is paused.
-std::string patroni_config_key(const std::string& app);
+constexpr KeyName patroni_config_key{"config", patroni_prefix.root};
 // The standbys that confirm commits; without them Patroni promotes no node.
-std::string patroni_sync_key(const std::string& app);
-// What fluxpg wrote to that configuration last; see patroni_config.hpp.
-std::string patroni_written_key(const std::string& app);
-std::string nodes_prefix(const std::string& app);
+constexpr KeyName patroni_sync_key{"sync", patroni_prefix.root};
+
+std::string vote_key(const std::string& app, MemberId voter);
+std::string superseded_key(const std::string& app, ClusterId cluster);
 std::string node_key(const std::string& app, MemberId member);
-std::string history_prefix(const std::string& app);
 std::string history_key(const std::string& app, Epoch epoch);
+std::string promise_key(const std::string& app, const std::string& name);  // of that node
+std::string loss_key(const std::string& app, const Loss& loss);
 
 // True if Patroni's dynamic configuration says that the cluster is paused. False if it cannot be
 // read.
 bool patroni_is_paused(std::string_view config_json);
 
+template <class Value>
+concept StoredValue = OneOf<Value, Record, RemoverKey, Binding, Founded, SetupProgress,
+                            RecoveryNotice, verdict::Ballot, verdict::Vote>;
+
 // Write and read JSON. An error is one sentence that names the field. Unknown fields are ignored,
 // because newer versions write more.
-std::string to_json(const Record& record);
-std::string to_json(const RemoverKey& key);
-std::string to_json(const Binding& binding);
-std::string to_json(const Founded& founded);
-std::string to_json(const SetupProgress& progress);
-std::string to_json(const RecoveryNotice& superseded);
-std::string to_json(const verdict::Ballot& ballot);
-std::string to_json(const verdict::Vote& vote);
+template <StoredValue Value>
+std::string to_json(const Value& value);
 Expected<Record, std::string> record_from_json(std::string_view text);
 Expected<RemoverKey, std::string> remover_from_json(std::string_view text);
 Expected<Binding, std::string> binding_from_json(std::string_view text);
@@ -214,5 +234,8 @@ Expected<SetupProgress, std::string> setup_from_json(std::string_view text);
 Expected<RecoveryNotice, std::string> superseded_from_json(std::string_view text);
 Expected<verdict::Ballot, std::string> ballot_from_json(std::string_view text);
 Expected<verdict::Vote, std::string> vote_from_json(std::string_view text);
+
+std::string to_json(const Loss& loss);
+Loss loss_from_json(std::string_view text);  // a malformed text still tells of a loss
 
 }  // namespace fluxpg::record

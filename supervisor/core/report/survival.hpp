@@ -4,7 +4,7 @@
 #include <string>
 
 #include "supervisor/core/interface/reasons/survival.hpp"
-#include "supervisor/core/record/loss.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::report {
 

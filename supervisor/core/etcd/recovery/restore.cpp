@@ -5,7 +5,6 @@
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 #include "supervisor/core/observation/best_copy.hpp"
-#include "supervisor/core/record/claimed_timeline.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 
 namespace fluxpg::supervisor {

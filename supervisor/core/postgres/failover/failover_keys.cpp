@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "supervisor/core/observation/patroni_keys.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::supervisor {
 
