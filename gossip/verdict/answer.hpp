@@ -1,7 +1,7 @@
 // The rule by which a voter answers a ballot, from what it found out since the ballot arrived.
 //
 // A new rule needs a finding, which supervisor/core/etcd/ballot/responder.cpp fills in, and a
-// Ground, whose sentence is in supervisor/core/report/votes.cpp.
+// Ground, whose sentence is in supervisor/core/report/membership.cpp.
 #pragma once
 
 #include <cstdint>

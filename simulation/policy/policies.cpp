@@ -3,7 +3,7 @@
 
 #include "base/check.hpp"
 #include "simulation/policy/node.hpp"
-#include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
 
 namespace fluxpg::policy {
 

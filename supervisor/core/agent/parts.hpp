@@ -29,6 +29,11 @@
 
 namespace fluxpg::supervisor {
 
+// Both a member's row in `status` and the problems say these about a node.
+bool alive_and_leaving(const NodeId& node, const Observation& facts);
+// Empty if the node's etcd works, or if its daemon does not answer either.
+std::string silent_etcd(const Now& now, const Observation& facts, const NodeId& node);
+
 template <class Each>
 concept ForUpkeep = requires(Upkeep& upkeep, const Now& now, const Each& input) {
   upkeep.take(now, input);

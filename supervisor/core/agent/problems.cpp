@@ -1,5 +1,4 @@
 // Finds the problems that the agent itself can see.
-#include "supervisor/core/agent/problems.hpp"
 
 #include "supervisor/core/agent/parts.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
@@ -7,11 +6,10 @@
 #include "supervisor/core/observation/last_known_voters.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
 #include "supervisor/core/postgres/database/own_name.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "supervisor/core/report/failover.hpp"
-#include "supervisor/core/report/first_database.hpp"
 #include "supervisor/core/report/membership.hpp"
 #include "supervisor/core/report/survival.hpp"
-#include "supervisor/core/report/votes.hpp"
 
 namespace fluxpg::supervisor {
 

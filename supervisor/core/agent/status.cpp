@@ -3,7 +3,6 @@
 
 #include "base/search.hpp"
 #include "supervisor/core/agent/parts.hpp"
-#include "supervisor/core/agent/problems.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/etcd/membership/seats.hpp"
@@ -11,8 +10,8 @@
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/observation/best_copy.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "supervisor/core/report/failover.hpp"
-#include "supervisor/core/report/first_database.hpp"
 #include "supervisor/core/report/membership.hpp"
 #include "supervisor/core/view/describe.hpp"
 

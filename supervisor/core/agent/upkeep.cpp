@@ -4,7 +4,7 @@
 
 #include "base/day.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
-#include "supervisor/core/report/repair.hpp"
+#include "supervisor/core/report/work.hpp"
 #include "supervisor/core/view/describe.hpp"
 
 namespace fluxpg::supervisor {

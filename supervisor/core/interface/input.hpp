@@ -19,10 +19,8 @@
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/node_report.hpp"
 #include "supervisor/core/interface/placement.hpp"
-#include "supervisor/core/interface/setup.hpp"
 #include "supervisor/core/interface/upgrade.hpp"
 #include "supervisor/core/interface/vitals.hpp"
-#include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/interface/work.hpp"
 
 namespace fluxpg::supervisor {

@@ -15,7 +15,7 @@
 #include "supervisor/core/interface/routing.hpp"
 #include "supervisor/core/interface/upgrade.hpp"
 #include "supervisor/core/interface/variables.hpp"
-#include "supervisor/core/interface/vitals_report.hpp"
+#include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/work.hpp"
 
 namespace fluxpg::supervisor {

@@ -1,12 +1,97 @@
-// What a node has measured of its own PostgreSQL and disk.
+// What a node tells the others about its PostgreSQL and its disk, and what follows from that.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/ids.hpp"
+
+namespace fluxpg::supervisor::health {
+
+// Values of Report::work.
+constexpr const char* kClones = "clones the database";
+constexpr const char* kRestores = "restores a backup";
+
+// The names of the fields are those of the bulletin's JSON.
+struct Report {
+  bool primary = false;
+  std::uint64_t timeline = 0;  // of a primary
+  bool answers = false;        // this and the next five: see Diagnosis
+  bool fit = false;
+  bool busy = false;
+  std::string fault;
+  std::string sick;
+  std::uint32_t ailing_ms = 0;
+  bool streams = false;
+  bool alone = false;  // commits wait for no standby
+  std::uint64_t received = 0;
+  std::uint64_t replayed = 0;
+
+  std::uint64_t free_mb = 0;
+  std::uint64_t lacks_mb = 0;  // not 0: the disk is full, until so much more is free
+  bool roomy = false;          // it could take over from a full primary
+  bool refuses = false;        // writes, because of full disks
+  bool has_margin = false;     // a full standby can still receive
+  std::string fills;           // what takes the room, if little is left
+  // A standby deletes WAL, and writes all its pages, only at a checkpoint of the primary. It needs
+  // one after this position.
+  std::uint64_t wants_checkpoint = 0;
+
+  // PostgreSQL has met a wrong checksum, and the search for that page goes on.
+  bool doubts_pages = false;
+  std::string damaged;          // the tables with damaged pages
+  std::uint64_t damage_id = 0;  // new for each damage that a new copy would mend; 0: there is none
+  // The damage of other nodes after which all pages here were read, and were sound.
+  std::vector<std::uint64_t> verified_for;
+  std::uint64_t wants_sound_copy = 0;  // see SoundCopy. `verified_for` answers it
+  // Files that the primary should replace by rebuilding their index.
+  std::vector<std::string> damaged_indexes;
+  bool rebuilds = false;      // the primary is doing so
+  std::string intact_backup;  // when the newest one without damaged pages ended
+
+  // The error because of which PostgreSQL runs with its last working ones.
+  std::string refused_settings;
+
+  bool down = false;                  // PostgreSQL is not running, or starts
+  std::string stopped;                // the kind of a stopped process
+  bool only_session_stopped = false;  // that process serves one client
+  bool login_is_damaged = false;      // new sessions fail with an error about a file
+  bool lacks_module = false;          // PostgreSQL runs without database/extension
+  std::string work;                   // a copy, or the replay of WAL
+  std::uint64_t done_mb = 0;
+  std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
+
+  // Only this node's agent gets these three.
+  int lag_level = 0;            // grows by one with each doubling of a standby's lag
+  bool replay_is_held = false;  // by a pause, a delay or a query
+  // A number for each kind of `work`, which grows while that advances.
+  std::map<std::string, std::uint64_t> marks;
+
+  // This node's ports for applications, each with the reason why it does not serve them; empty: it
+  // does.
+  std::map<std::string, std::string> ports;
+
+  // For nodes whose link to the primary is cut.
+  bool hears_primary = false;
+  bool primary_commits = false;
+
+  bool commits() const { return primary && fault.empty() && !refuses; }
+  bool operator==(const Report&) const = default;
+};
+
+// The answer of a node's Patroni to GET /vitals.
+struct SecondOpinion {
+  std::string name;
+  bool primary = false;
+  std::string disk;  // what is wrong with it; empty: nothing
+  std::uint32_t disk_ms = 0;
+  std::uint32_t postmaster_ms = 0;  // for how long it has not answered
+};
+
+}  // namespace fluxpg::supervisor::health
 
 namespace fluxpg::supervisor {
 

@@ -9,7 +9,7 @@
 
 #include <variant>
 
-#include "supervisor/core/interface/reasons/first_database.hpp"
+#include "supervisor/core/interface/reasons/bootstrap.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {

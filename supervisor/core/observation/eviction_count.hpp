@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::supervisor {

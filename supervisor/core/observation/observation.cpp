@@ -228,4 +228,12 @@ bool succeeds(const gossip::NodeInfo& node, const std::string& system_id, std::u
   return timeline <= node.predecessor->timeline;
 }
 
+record::PatroniCluster patroni_keys_in(const std::string& app, const etcd::RangeResult& range) {
+  record::PatroniCluster cluster;
+  const std::size_t prefix = record::patroni_prefix(app).size();
+  for (const etcd::KeyValue& kv : range.kvs)
+    cluster.take(std::string_view(kv.key).substr(prefix), kv.value, kv.mod_revision);
+  return cluster;
+}
+
 }  // namespace fluxpg::supervisor

@@ -175,6 +175,8 @@ struct Observation {
 // commits. A copy on a later timeline has gone on without that node, so neither replaces the other.
 bool succeeds(const gossip::NodeInfo& node, const std::string& system_id, std::uint32_t timeline);
 
+record::PatroniCluster patroni_keys_in(const std::string& app, const etcd::RangeResult& range);
+
 // An answer of etcd on its way to the part that asked.
 struct EtcdReply {
   const Now& now;

@@ -1,4 +1,4 @@
-// The sentences about a bootstrap.
+// The sentences about a bootstrap, and about nodes that wait instead of creating a database.
 #pragma once
 
 #include <string>
@@ -8,6 +8,11 @@
 #include "supervisor/core/interface/status.hpp"
 
 namespace fluxpg::report {
+
+// Continues "waits for". It is short, because it also travels in the refusal of a plan.
+std::string awaited(const supervisor::DatabaseWait& wait);
+// Says why there is no database, and what to do. Empty: the wait is part of a normal start.
+std::string why_no_database(const supervisor::DatabaseWait& wait);
 
 std::vector<supervisor::Activity> activities_of(const std::vector<supervisor::Doubt>& doubts);
 supervisor::Activity activity_of(const supervisor::EarlierProposer& proposer);

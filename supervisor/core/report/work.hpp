@@ -1,6 +1,7 @@
-// Says what planned work or a repair waits for.
+// The sentences about planned work and repairs.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "supervisor/core/interface/reasons/work.hpp"
@@ -9,5 +10,9 @@ namespace fluxpg::report {
 
 // It follows "waits for".
 std::string awaited(const supervisor::WorkWait& wait);
+
+// Continues "PostgreSQL on NODE".
+std::string trouble_of(const supervisor::Standstill& standstill);
+std::string words(const supervisor::RungCause& cause);
 
 }  // namespace fluxpg::report

@@ -14,8 +14,8 @@
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/core/interface/placement.hpp"
-#include "supervisor/core/interface/settings.hpp"
 #include "supervisor/core/interface/upgrade.hpp"
 
 namespace fluxpg::daemon {

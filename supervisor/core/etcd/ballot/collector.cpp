@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "supervisor/core/report/votes.hpp"
+#include "supervisor/core/report/membership.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -4,7 +4,7 @@
 
 #include "base/search.hpp"
 #include "supervisor/core/observation/attestation.hpp"
-#include "supervisor/core/report/votes.hpp"
+#include "supervisor/core/report/membership.hpp"
 
 namespace fluxpg::supervisor {
 

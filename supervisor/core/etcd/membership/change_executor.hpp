@@ -28,7 +28,7 @@
 
 #include "supervisor/core/etcd/membership/remover_lease.hpp"
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/interface/reasons/remover.hpp"
+#include "supervisor/core/interface/reasons/membership.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {

@@ -7,7 +7,7 @@
 
 #include "base/time.hpp"
 #include "discovery/listing.hpp"
-#include "supervisor/core/interface/reasons/plan.hpp"
+#include "supervisor/core/interface/reasons/membership.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "supervisor/core/etcd/membership/facts.hpp"
-#include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "supervisor/core/interface/reasons/remover.hpp"
+#include "supervisor/core/interface/reasons/membership.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {

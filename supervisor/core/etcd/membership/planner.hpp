@@ -8,10 +8,10 @@
 // - voluntary.cpp and seats.cpp: the removal of a live voter that consents.
 // - joining.cpp: learners and newcomers.
 //
-// It gets a Cause or a Wait in interface/reasons/plan.hpp, whose sentence the compiler then demands
-// in report/membership.cpp. Prefer a Cause of an existing record::Rule, because a remover of an
-// older release carries out no decision whose rule it does not know. A new time goes into
-// interface/settings.hpp. A new fact goes into facts.hpp and planner_input.cpp, and also into
+// It gets a Cause or a Wait in interface/reasons/membership.hpp, whose sentence the compiler then
+// demands in report/membership.cpp. Prefer a Cause of an existing record::Rule, because a remover
+// of an older release carries out no decision whose rule it does not know. A new time goes into
+// interface/agent_config.hpp. A new fact goes into facts.hpp and planner_input.cpp, and also into
 // gossip/core/member.hpp if nodes announce it.
 #pragma once
 
@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "supervisor/core/etcd/membership/facts.hpp"
-#include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
 
 namespace fluxpg::supervisor {
 

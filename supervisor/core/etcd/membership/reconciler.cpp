@@ -5,7 +5,6 @@
 
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/report/membership.hpp"
-#include "supervisor/core/report/votes.hpp"
 
 namespace fluxpg::supervisor {
 

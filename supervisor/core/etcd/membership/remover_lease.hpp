@@ -11,7 +11,7 @@
 
 #include "supervisor/core/etcd/ballot/etcd_relay.hpp"
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/interface/reasons/remover.hpp"
+#include "supervisor/core/interface/reasons/membership.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "supervisor/core/etcd/membership/facts.hpp"
-#include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -1,9 +1,13 @@
-// What planned work or a repair waits for. supervisor/core/report/work.cpp has the sentences.
+// What planned work or a repair waits for, and why a repair is due.
+// supervisor/core/report/work.cpp has the sentences.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
+
+#include "supervisor/core/interface/damage.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -64,5 +68,16 @@ struct WorkWait {
 };
 // nullopt: nothing holds the work up.
 using Obstacle = std::optional<WorkWait>;
+
+// PostgreSQL keeps failing at its start, also after first aid.
+struct LastingDamage {
+  std::string symptom;
+};
+// The standby is of no use, and makes no progress.
+struct Standstill {
+  ReplicaSeen comparison;  // of its WAL with the primary's
+};
+// Why a rung of the repair ladder is due.
+using RungCause = std::variant<LastingDamage, Standstill>;
 
 }  // namespace fluxpg::supervisor

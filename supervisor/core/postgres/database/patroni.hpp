@@ -2,7 +2,7 @@
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/interface/reasons/first_database.hpp"
+#include "supervisor/core/interface/reasons/bootstrap.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "supervisor/core/observation/patroni_keys.hpp"
+#include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::supervisor {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "supervisor/core/interface/findings.hpp"
-#include "supervisor/core/interface/vitals_report.hpp"
+#include "supervisor/core/interface/vitals.hpp"
 
 namespace fluxpg::supervisor::health {
 

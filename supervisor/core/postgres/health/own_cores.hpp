@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "base/condition_timer.hpp"
-#include "supervisor/core/interface/sample.hpp"
+#include "supervisor/core/interface/findings.hpp"
 
 namespace fluxpg::supervisor::health {
 

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "supervisor/core/report/repair.hpp"
 #include "supervisor/core/report/work.hpp"
 
 namespace fluxpg::supervisor {

@@ -2,7 +2,7 @@
 #include <sstream>
 #include <utility>
 
-#include "supervisor/core/observation/patroni_keys.hpp"
+#include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/postgres/maintenance/maintenance.hpp"
 #include "supervisor/core/report/work.hpp"
 

@@ -11,7 +11,6 @@
 
 #include "base/condition_timer.hpp"
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/interface/reasons/repair.hpp"
 #include "supervisor/core/interface/reasons/work.hpp"
 #include "supervisor/core/observation/observation.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "supervisor/core/report/repair.hpp"
+#include "supervisor/core/report/work.hpp"
 
 namespace fluxpg::supervisor {
 

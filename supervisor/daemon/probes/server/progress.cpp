@@ -8,7 +8,7 @@
 #include <fstream>
 
 #include "base/ids.hpp"
-#include "supervisor/core/interface/vitals_report.hpp"
+#include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/process_title.hpp"

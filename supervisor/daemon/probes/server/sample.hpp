@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "supervisor/core/interface/sample.hpp"
+#include "supervisor/core/interface/findings.hpp"
 
 namespace fluxpg::daemon {
 

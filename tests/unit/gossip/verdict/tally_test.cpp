@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "supervisor/core/report/votes.hpp"
+#include "supervisor/core/report/membership.hpp"
 #include "tests/support/fake_signing.hpp"
 
 namespace fluxpg::verdict {

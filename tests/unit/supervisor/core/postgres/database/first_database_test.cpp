@@ -5,7 +5,7 @@
 
 #include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/patroni.hpp"
-#include "supervisor/core/report/first_database.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

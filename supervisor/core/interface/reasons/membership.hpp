@@ -1,5 +1,5 @@
-// The reasons that the planner gives: why a change of etcd's members is due, or what it waits for.
-// supervisor/core/report/membership.cpp has their sentences.
+// The reasons for and against a change of etcd's members.
+// supervisor/core/report/membership.cpp has the sentences.
 #pragma once
 
 #include <optional>
@@ -7,10 +7,13 @@
 #include <variant>
 
 #include "base/time.hpp"
+#include "gossip/verdict/tally.hpp"
 #include "supervisor/core/interface/standing.hpp"
 #include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::supervisor {
+
+// ---- The planner: why a change is due, or what it waits for ----
 
 // Of a dead member.
 struct Silence {
@@ -223,5 +226,81 @@ struct WaitingChange {
   std::optional<Duration> waited = {};  // so far
   NodeId newcomer = {};                 // of a join
 };
+
+// ---- The remover: why a node cannot be it, and why it does not go on with a change ----
+
+enum class Disqualification : std::uint8_t {
+  kShadowMode,
+  kStopping,
+  kLeaving,
+  kSteppingDown,
+  kUnderBallot,
+  kUnwell,
+  kNoEtcdLeader,
+  kNoVoter,
+  kKeyIsNotBound,
+  kRemovalIsDecided,
+  kCutOffFromGossip,  // only ends a term
+};
+
+// Why a change that is due has no decision yet.
+enum class Retry : std::uint8_t {
+  kNextTry,
+  kVotersSeeItListed,
+};
+
+// Why etcd must not be called for the open decision.
+struct Objection {
+  enum class Kind : std::uint8_t {
+    // The record is at fault.
+    kUnknownRule,
+    kOtherQuestion,  // the ballot was about an eviction and the change is voluntary, or the reverse
+    kBadCertificate,
+    // The facts have changed since the decision.
+    kVictimLives,
+    kConsentHasEnded,
+    kOtherVoters,
+    kNodeIsGone,
+    // The last look has failed, and is repeated.
+    kTooFewEtcdsAnswer,
+    kLearnerIsSilent,
+  };
+  Kind kind = Kind::kUnknownRule;
+  verdict::CertificateFlaw certificate = {};  // for kBadCertificate
+};
+
+// What the open decision waits for.
+namespace delay {
+
+struct ForRemover {};
+struct UntilNextTry {};
+struct UntilVoid {
+  Objection objection;
+  Duration left{};
+};
+struct ForRemainingEtcds {
+  std::size_t answered = 0;
+  std::size_t needed = 0;
+};
+struct ForLearnersEtcd {};
+struct KeyOrRecordChanged {};
+struct VotersChanged {};
+struct ForNoteOnDisk {};
+struct ForAnotherLook {};
+struct RequestFailed {
+  std::string error;
+};
+struct CallRefused {
+  std::string error;
+};
+struct ForMemberList {};
+
+}  // namespace delay
+
+using Delay =
+    std::variant<delay::ForRemover, delay::UntilNextTry, delay::UntilVoid, delay::ForRemainingEtcds,
+                 delay::ForLearnersEtcd, delay::KeyOrRecordChanged, delay::VotersChanged,
+                 delay::ForNoteOnDisk, delay::ForAnotherLook, delay::RequestFailed,
+                 delay::CallRefused, delay::ForMemberList>;
 
 }  // namespace fluxpg::supervisor
