@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -81,6 +82,10 @@ struct Compare {
   std::string key;
   std::int64_t equals = 0;  // 0: the key does not exist
 };
+// True while the key's last write has this revision. With 0, while there is no such key.
+inline Compare unchanged(std::string key, std::int64_t revision) {
+  return {Compare::What::kModRevision, std::move(key), revision};
+}
 struct Put {
   std::string key;
   std::string value;
@@ -189,6 +194,12 @@ struct Error {
   std::string message;  // one sentence, with etcd's error text
 };
 using Result = Expected<Answer, Error>;
+
+// nullptr: an error, or another kind of answer.
+template <class Kind>
+const Kind* answer_as(const Result& result) {
+  return result ? std::get_if<Kind>(&*result) : nullptr;
+}
 
 // What is known about a change after its answer. After a timeout it is kUnknown, because etcd may
 // still commit it. kNotDone includes a transaction whose compares failed, and a keep-alive for a

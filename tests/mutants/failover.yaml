@@ -70,7 +70,7 @@
   changes:
     - file: supervisor/core/postgres/database/patroni_defaults.cpp
       text: >-
-        unchanged.push_back({etcd::Compare::What::kModRevision, config_key, config->mod_revision});
+        unchanged.push_back(etcd::unchanged(config_key, config->mod_revision));
       becomes: ''
 
 - name: repeats-setup-files
@@ -162,7 +162,7 @@
   test: supervisor_test FailoverTest.WithdrawnPromiseStopsFailover
   changes:
     - file: supervisor/core/postgres/failover/failover_keys.cpp
-      before: result.push_back({kModRevision, patroni + "sync", cluster_.sync_revision});
+      before: result.push_back(etcd::unchanged(patroni + "sync", cluster_.sync_revision));
       add: return result;
 
 - name: leaves-sync-as-it-is
@@ -236,7 +236,7 @@
   test: supervisor_test OwnName.PatroniWaitsForTheKeyOfItsOldAddress
   changes:
     - file: supervisor/core/postgres/database/own_name.cpp
-      text: member == patroni.members.end()
+      text: address == observed.config.address
       becomes: true
 
 - name: keeps-a-taken-name

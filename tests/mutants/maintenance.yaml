@@ -28,8 +28,8 @@
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
       before: >-
-        txn.compares.push_back({kUnchanged, record::patroni_prefix(app) + "leader",
-        patroni.leader_revision})
+        txn.compares.push_back(etcd::unchanged(record::patroni_leader_key(app),
+        patroni.leader_revision))
       add: return txn;
 
 - name: works-after-a-sleep
@@ -70,7 +70,7 @@
       text: if (!obstacle && `round_.patroni.paused`)
       becomes: false
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
+      text: txn.compares.push_back(etcd::unchanged(record::paused_key(app), 0));
       becomes: ''
 
 - name: stops-the-last-standby
@@ -255,7 +255,7 @@
     - file: supervisor/core/postgres/maintenance/move_cooldown.cpp
       before: >-
         const std::string key = record::moved_key(observed.config.app); if (work ==
-        Work::kPlacement) txn.compares.push_back({kSameRevision, key, 0});
+        Work::kPlacement) txn.compares.push_back(etcd::unchanged(key, 0));
       add: return;
 
 - name: moves-in-a-new-rest

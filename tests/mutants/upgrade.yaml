@@ -87,7 +87,7 @@
   test: upgrade_test Upgrade.LateDecisionLosesAgainstAFailover
   changes:
     - file: supervisor/core/postgres/upgrade/attempt.cpp
-      text: txn.compares.push_back(unchanged_key(prefix + "leader", held_revision_));
+      text: txn.compares.push_back(etcd::unchanged(prefix + "leader", held_revision_));
       becomes: ''
 
 - name: keeps-old-voters

@@ -93,7 +93,7 @@ bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
   const auto purpose = out_.answered(input.id);
   if (!purpose)
     return true;
-  if (const auto* status = input.result ? std::get_if<etcd::Status>(&*input.result) : nullptr) {
+  if (const auto* status = etcd::answer_as<etcd::Status>(input.result)) {
     members_.note_life(status->header);
     observer_.note_life(now, *status);
   }

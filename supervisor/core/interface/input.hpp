@@ -59,6 +59,8 @@ struct Process {
     kExited
   } state = State::kUnknown;
   int exit_code = 0;  // when kExited
+  // Unless it was stopped, supervisord keeps starting it. It may end at each start.
+  bool should_run() const { return is_up() || state == State::kExited; }
   bool is_up() const { return state == State::kStarting || state == State::kRunning; }
   bool is_down() const { return state == State::kStopped || state == State::kExited; }
   bool operator==(const Process&) const = default;

@@ -128,12 +128,17 @@ bool patroni_is_paused(std::string_view config_json) {
   return has_pause(Json::parse(config_json, nullptr, false));
 }
 
+const PatroniCluster::Member& PatroniCluster::member(const std::string& name) const {
+  static const Member kNone;
+  const auto found = members.find(name);
+  return found == members.end() ? kNone : found->second;
+}
+
 bool PatroniCluster::is_in_reserve(const std::string& name) const {
-  const auto member = members.find(name);
-  if (member == members.end() || member->second.standing.empty() ||
-      std::ranges::binary_search(standbys, name))
+  const std::string& standing = member(name).standing;
+  if (standing.empty() || std::ranges::binary_search(standbys, name))
     return false;
-  return member->second.standing != kNoVoteTag || standbys.size() >= 2;
+  return standing != kNoVoteTag || standbys.size() >= 2;
 }
 
 bool PatroniCluster::awaits_restore() const {

@@ -54,6 +54,9 @@ struct PatroniCluster {
   bool is_being_made = false;          // that key is empty: a node creates or restores the database
   bool operator==(const PatroniCluster&) const = default;
 
+  // One without a key has the defaults.
+  const Member& member(const std::string& name) const;
+
   // True if the primary has better standbys, so that this one may stream without confirming
   // commits.
   bool is_in_reserve(const std::string& name) const;

@@ -12,9 +12,8 @@ namespace {
 // /sync keeps the names of lost standbys while commits wait, so a name there does not prove that it
 // streams.
 bool confirms(const record::PatroniCluster& cluster, const std::string& name) {
-  const auto member = cluster.members.find(name);
   return cluster.sync_primary == cluster.primary && contains(cluster.standbys, name) &&
-         member != cluster.members.end() && member->second.streams.value_or(true);
+         cluster.members.contains(name) && cluster.member(name).streams.value_or(true);
 }
 
 // The key of a dead node says "streaming" until it expires. After a lost disk, gossip knows two
@@ -41,8 +40,7 @@ Commits commits(const Now& now, const record::PatroniCluster& cluster,
     return Commits::kAsynchronous;
   if (cluster.sync_primary != cluster.primary)
     return Commits::kUnknown;
-  const auto primary = cluster.members.find(cluster.primary);
-  if (primary != cluster.members.end() && primary->second.waits_for_standby)
+  if (cluster.member(cluster.primary).waits_for_standby)
     return Commits::kWaiting;
   if (cluster.standbys.empty()) {
     if (cluster.strict_commit)

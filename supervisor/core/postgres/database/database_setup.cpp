@@ -118,8 +118,7 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
   pauses_ = now.boot < pause_ends_;
   next_ = now.boot + kEvery;
   out.ask(Step::kRead, observed.view.voter(),
-          etcd::Range{record::setup_key(observed.config.app), false, false, 1, false},
-          kAnswerWithin);
+          etcd::Range{.key = record::setup_key(observed.config.app), .limit = 1}, kAnswerWithin);
 }
 
 void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step,
@@ -128,9 +127,9 @@ void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step,
   if (!result || !steps_)
     return;  // tick() reads it again
   if (step == Step::kRead) {
-    if (const auto* range = std::get_if<etcd::RangeResult>(&*result))
+    if (const auto* range = etcd::answer_as<etcd::RangeResult>(result))
       read(observed, *range, out);
-  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result);
+  } else if (const auto* txn = etcd::answer_as<etcd::TxnResult>(result);
              txn != nullptr && txn->succeeded) {
     progress_ = writing_;
     next_ = TimePoint{};
@@ -190,7 +189,7 @@ void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& s
   asking_ = true;
   const std::string key = record::setup_key(observed.config.app);
   out.ask(Step::kWrite, observed.view.voter(),
-          etcd::Txn{{{etcd::Compare::What::kModRevision, key, stored.mod_revision}},
+          etcd::Txn{{etcd::unchanged(key, stored.mod_revision)},
                     {etcd::Put{key, record::to_json(writing_), {}}}},
           kAnswerWithin);
 }

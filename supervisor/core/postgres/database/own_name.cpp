@@ -8,17 +8,14 @@
 namespace fluxpg::supervisor {
 
 std::string name_is_used_at(const Observation& observed, const record::PatroniCluster& patroni) {
-  const auto member = patroni.members.find(observed.config.name);
-  if (member == patroni.members.end())
-    return "";
-  return member->second.address == observed.config.address ? "" : member->second.address;
+  const std::string& address = patroni.member(observed.config.name).address;
+  return address == observed.config.address ? "" : address;
 }
 
 // Another node at this address is this one before it lost its disk.
 std::string next_name(const Observation& observed, const record::PatroniCluster& patroni) {
   const AgentConfig& own = observed.config;
-  const auto key = patroni.members.find(own.name);
-  const std::string used_at = key == patroni.members.end() ? "" : key->second.address;
+  const std::string& used_at = patroni.member(own.name).address;
   // A running Patroni may have confirmed commits under its name, unless it still waits for its
   // clone. That gets its control file last.
   const bool runs = observed.host.patroni.is_up();

@@ -40,19 +40,18 @@ void PatroniDefaults::tick(const Now& now, const Observation& observed, bool act
     return;
   next_ = now.boot + kRetryDefaults;
   out.ask_own(Step::kRead,
-              etcd::Range{record::patroni_written_key(observed.config.app), false, false, 1, false},
+              etcd::Range{.key = record::patroni_written_key(observed.config.app), .limit = 1},
               kDeadline);
 }
 
 void PatroniDefaults::handle(const Observation& observed, DefaultsStep step,
                              const etcd::Result& result, Effects& out) {
-  if (!result)
-    return;  // tick() tries again
-  if (step == Step::kRead) {
-    if (const auto* written = std::get_if<etcd::RangeResult>(&*result))
-      compare(observed, *written, out);
-  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result);
-             txn != nullptr && txn->succeeded) {
+  // After an error, tick() tries again.
+  const auto* written = etcd::answer_as<etcd::RangeResult>(result);
+  const auto* txn = etcd::answer_as<etcd::TxnResult>(result);
+  if (step == Step::kRead && written != nullptr)
+    compare(observed, *written, out);
+  if (step == Step::kWrite && txn != nullptr && txn->succeeded) {
     const char* mode = observed.config.strict_commit   ? "strict"
                        : observed.config.quorum_commit ? "quorum"
                                                        : "off";
@@ -78,10 +77,9 @@ void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResu
   }
   const std::string config_key = record::patroni_config_key(observed.config.app);
   const std::string written_key = record::patroni_written_key(observed.config.app);
-  std::vector<etcd::Compare> unchanged{
-      {etcd::Compare::What::kModRevision, written_key, last.mod_revision}};
+  std::vector<etcd::Compare> unchanged{etcd::unchanged(written_key, last.mod_revision)};
   // An operator may have edited the configuration since it was read.
-  unchanged.push_back({etcd::Compare::What::kModRevision, config_key, config->mod_revision});
+  unchanged.push_back(etcd::unchanged(config_key, config->mod_revision));
   out.ask_own(Step::kWrite,
               etcd::Txn{std::move(unchanged),
                         {etcd::Put{config_key, update->config, {}},

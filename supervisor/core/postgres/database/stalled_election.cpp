@@ -119,12 +119,11 @@ void StalledElection::tick(const Now& now, const Observation& observed,
 
   write_at_ = now.boot + kGoOnAgain;
   const std::string& app = observed.config.app;
-  constexpr auto kRevision = etcd::Compare::What::kModRevision;
   // No node has been elected meanwhile.
   const std::vector<etcd::Compare> unchanged{
-      {kRevision, record::patroni_prefix(app) + "leader", 0},
-      {kRevision, record::patroni_sync_key(app), cluster.sync_revision},
-      {kRevision, record::patroni_initialize_key(app), cluster.database_revision}};
+      etcd::unchanged(record::patroni_leader_key(app), 0),
+      etcd::unchanged(record::patroni_sync_key(app), cluster.sync_revision),
+      etcd::unchanged(record::patroni_initialize_key(app), cluster.database_revision)};
   out.warn(
       "no primary can be elected, and the lost nodes are long gone: the cluster goes on, and " +
       report::missing_commits(copy->loss.complete_until_ms));

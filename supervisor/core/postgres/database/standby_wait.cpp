@@ -61,8 +61,7 @@ void StandbyWait::tick(const Now& now, const Observation& observed,
   const auto revision_before = std::exchange(revision_, cluster.sync_revision);
   if (revision_before != cluster.sync_revision)
     waits_ = {};
-  const auto primary = cluster.members.find(cluster.primary);
-  waits_.set(primary != cluster.members.end() && primary->second.waits_for_standby, now.boot);
+  waits_.set(cluster.member(cluster.primary).waits_for_standby, now.boot);
   if (!cluster.quorum_commit || cluster.strict_commit || cluster.sync_primary != cluster.primary)
     return;
 

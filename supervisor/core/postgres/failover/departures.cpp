@@ -65,8 +65,7 @@ bool has_needed_fence(const Now& now, const Observation& observed, const Failove
                       const std::string& name) {
   const record::PatroniCluster& patroni = keys.cluster();
   const auto may_still_commit = [&](const std::string& fenced) {
-    const bool is_standby = patroni.members.contains(fenced) && patroni.members.at(fenced).replica;
-    return !is_standby && fenced != patroni.primary &&
+    return !patroni.member(fenced).replica && fenced != patroni.primary &&
            !is_gone_for_good(now, observed, keys, fenced);
   };
   return std::ranges::any_of(keys.promise_of(name).fenced, may_still_commit);

@@ -9,8 +9,6 @@
 
 namespace fluxpg::supervisor {
 
-constexpr auto kModRevision = etcd::Compare::What::kModRevision;
-
 bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const {
   return range.header.revision < revision_;
 }
@@ -76,18 +74,18 @@ bool FailoverKeys::patroni_knows(const std::string& name) const {
 // It changes nothing if the node's daemon or Patroni has come back meanwhile.
 etcd::Txn FailoverKeys::delete_promise(const std::string& app, const std::string& name) const {
   const std::string key = record::promise_key(app, name);
-  return {{{kModRevision, key, written_by(name).revision},
-           {kModRevision, record::patroni_prefix(app) + "members/" + name, 0}},
+  return {{etcd::unchanged(key, written_by(name).revision),
+           etcd::unchanged(record::patroni_prefix(app) + "members/" + name, 0)},
           {etcd::Delete{key}}};
 }
 
 etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Promise& promise,
                                     bool same_leader) const {
   const std::string key = record::promise_key(config.app, config.name);
-  std::vector<etcd::Compare> compares{{kModRevision, key, written_by(config.name).revision}};
+  std::vector<etcd::Compare> compares{etcd::unchanged(key, written_by(config.name).revision)};
   if (same_leader)
     compares.push_back(
-        {kModRevision, record::patroni_prefix(config.app) + "leader", cluster_.leader_revision});
+        etcd::unchanged(record::patroni_leader_key(config.app), cluster_.leader_revision));
   return {std::move(compares), {etcd::Put{key, record::to_json(promise), {}}}};
 }
 
@@ -95,13 +93,13 @@ etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Pro
 std::vector<etcd::Compare> FailoverKeys::unchanged(const std::string& app) const {
   CHECK(!cluster_.standbys.empty() && enough_have_promised());
   const std::string patroni = record::patroni_prefix(app);
-  std::vector<etcd::Compare> result{{kModRevision, patroni + "leader", cluster_.leader_revision}};
-  result.push_back({kModRevision, patroni + "sync", cluster_.sync_revision});
-  result.push_back({kModRevision, patroni + "config", cluster_.config_revision});
+  std::vector<etcd::Compare> result{etcd::unchanged(patroni + "leader", cluster_.leader_revision)};
+  result.push_back(etcd::unchanged(patroni + "sync", cluster_.sync_revision));
+  result.push_back(etcd::unchanged(patroni + "config", cluster_.config_revision));
   for (const std::string& standby : cluster_.standbys) {
     if (has_promised(standby))
       result.push_back(
-          {kModRevision, record::promise_key(app, standby), written_by(standby).revision});
+          etcd::unchanged(record::promise_key(app, standby), written_by(standby).revision));
   }
   return result;
 }
@@ -130,7 +128,7 @@ etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app,
 
 etcd::Txn FailoverKeys::put_replaced(const std::string& app,
                                      const record::ReplacedPrimary& replaced) const {
-  return {{{kModRevision, record::patroni_prefix(app) + "leader", cluster_.leader_revision}},
+  return {{etcd::unchanged(record::patroni_leader_key(app), cluster_.leader_revision)},
           {etcd::Put{record::replaced_key(app), record::to_json(replaced), {}}}};
 }
 

@@ -23,13 +23,12 @@ std::optional<record::ReplacedPrimary> FailoverStopwatch::result(
     const std::string& self) const {
   if (!key_changed_ || cluster.primary != self || replaced.leader_revision != leader_revision_)
     return std::nullopt;
-  const auto own = cluster.members.find(self);
-  if (own == cluster.members.end() || own->second.takeover.empty())
+  const std::vector<record::TimePart>& takeover = cluster.member(self).takeover;
+  if (takeover.empty())
     return std::nullopt;
   record::ReplacedPrimary complete = replaced;
   complete.parts = parts_;
-  complete.parts.insert(complete.parts.end(), own->second.takeover.begin(),
-                        own->second.takeover.end());
+  complete.parts.insert(complete.parts.end(), takeover.begin(), takeover.end());
   return complete;
 }
 

@@ -5,13 +5,12 @@ namespace fluxpg::supervisor {
 namespace {
 constexpr Duration kCooldownIsReadEvery = seconds(10);
 constexpr Duration kCooldownAnswer = seconds(3);
-constexpr auto kSameRevision = etcd::Compare::What::kModRevision;
 }  // namespace
 
 void MoveCooldown::add_to(etcd::Txn& txn, const Observation& observed, Work work) {
   const std::string key = record::moved_key(observed.config.app);
   if (work == Work::kPlacement)
-    txn.compares.push_back({kSameRevision, key, 0});
+    txn.compares.push_back(etcd::unchanged(key, 0));
   txn.writes.emplace_back(etcd::Put{key, to_text(work), {}});
 }
 
@@ -29,18 +28,16 @@ void MoveCooldown::tick(const Now& now, const Observation& observed, Effects& ou
   const etcd::Write write =
       must_begin_ ? etcd::Write(etcd::Put{key, to_text(Work::kSwitchover), {}}) : etcd::Delete{key};
   out.ask(must_begin_ ? CooldownStep::kBegin : CooldownStep::kEnd, observed.view.voter(),
-          etcd::Txn{{{kSameRevision, key, *revision_}}, {write}}, kCooldownAnswer);
+          etcd::Txn{{etcd::unchanged(key, *revision_)}, {write}}, kCooldownAnswer);
 }
 
 void MoveCooldown::take(CooldownStep step, const EtcdReply& reply) {
-  if (!reply.result)
-    return;
-  if (const auto* range = std::get_if<etcd::RangeResult>(&*reply.result)) {
+  if (const auto* range = etcd::answer_as<etcd::RangeResult>(reply.result)) {
     const std::int64_t revision = range->kvs.empty() ? 0 : range->kvs.front().mod_revision;
     const auto before = std::exchange(revision_, revision);
     if (before != revision)
       seen_since_ = reply.now.boot;
-  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result)) {
+  } else if (const auto* txn = etcd::answer_as<etcd::TxnResult>(reply.result)) {
     if (step == CooldownStep::kBegin && txn->succeeded)
       must_begin_ = false;
     revision_.reset();

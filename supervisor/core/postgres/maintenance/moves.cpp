@@ -19,11 +19,6 @@ constexpr std::uint64_t kReplayedAtOnce = 64 << 20;
 constexpr std::uint64_t kHasUsedItsRoom = 16 << 20;
 constexpr std::uint64_t kUnknownLag = std::numeric_limits<std::uint64_t>::max();
 
-record::PatroniCluster::Member member_called(const Situation& s, const std::string& name) {
-  const auto found = s.patroni.members.find(name);
-  return found == s.patroni.members.end() ? record::PatroniCluster::Member{} : found->second;
-}
-
 Standing standing_called(const Situation& s, const std::string& name) {
   const gossip::NodeInfo* node = node_called(s.observed, name);
   return node == nullptr ? Standing::kEligible : standing_of(*node);
@@ -45,7 +40,7 @@ bool may_follow(const Situation& s, const std::string& name, Work work) {
 // agree.
 bool is_dependable(const Situation& s, const std::string& name) {
   const gossip::NodeInfo* node = node_called(s.observed, name);
-  if (node == nullptr || !s.is_ready(name) || !member_called(s, name).may_confirm)
+  if (node == nullptr || !s.is_ready(name) || !s.patroni.member(name).may_confirm)
     return false;
   const gossip::MemberView* heard = s.observed.heard(node->id);
   const auto vitals = s.view.vitals_of(node->id);
@@ -163,7 +158,7 @@ NextStep restart_next(Job& job, const Situation& s) {
     const Obstacle missing = missing_standby(s, next.node);
     if (!missing)
       return Move{MoveKind::kRestart, next.node};
-    if (!next.if_pending || member_called(s, next.node).needs_restart)
+    if (!next.if_pending || s.patroni.member(next.node).needs_restart)
       return *missing;
   }
   return JobEnd{true, job.has_restarted ? "PostgreSQL has restarted, and all standbys stream"
@@ -231,7 +226,7 @@ bool Situation::is_ready(const std::string& name) const {
     return false;
   if (patroni.is_in_reserve(name))
     return true;
-  return !patroni.quorum_commit || !member_called(*this, name).may_confirm ||
+  return !patroni.quorum_commit || !patroni.member(name).may_confirm ||
          (found->second && contains(patroni.standbys, name));
 }
 
@@ -259,7 +254,7 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
   std::string best;
   std::tuple<bool, bool, Standing, bool, std::size_t, bool, WallPoint, std::uint64_t> least;
   for (const auto& [name, confirms] : s.primary.standbys) {
-    if (!is_dependable(s, name) || !member_called(s, name).may_lead ||
+    if (!is_dependable(s, name) || !s.patroni.member(name).may_lead ||
         (!wanted.empty() && name != wanted))
       continue;
     if (!may_follow(s, name, work))

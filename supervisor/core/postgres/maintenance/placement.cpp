@@ -104,8 +104,7 @@ void Placement::survey(const Now& now, const Observation& observed,
   bool all_are_linked = true;
   std::set<std::string> confirming;
   for (const auto& [id, name] : live) {
-    const auto member = patroni.members.find(name);
-    if (member != patroni.members.end() && member->second.may_confirm &&
+    if (patroni.members.contains(name) && patroni.member(name).may_confirm &&
         !patroni.is_in_reserve(name))
       confirming.insert(name);
     const auto* heard = view_->part_of<PlacementReport>(id);
@@ -152,15 +151,14 @@ bool Placement::is_fit(const Observation& observed, const record::PatroniCluster
                        const std::string& name) const {
   const gossip::NodeInfo& node = *node_called(observed, name);
   const health::Report* report = view_->report_of(node.id);
-  const auto member = patroni.members.find(name);
-  if (report == nullptr || member == patroni.members.end() ||
+  if (report == nullptr || !patroni.members.contains(name) ||
       !runs_undisturbed(observed, node.id) || node.leaving)
     return false;
   if (standing_of(node) != Standing::kEligible)
     return false;
   const bool serves = report->fit && report->streams && report->roomy && report->damage_id == 0 &&
                       !report->lacks_module;
-  return serves && member->second.may_lead && member->second.may_confirm &&
+  return serves && patroni.member(name).may_lead && patroni.member(name).may_confirm &&
          !is_late(view_->vitals_of(node.id).value_or(Vitals{}));
 }
 

@@ -35,11 +35,10 @@ void Maintenance::read_patroni(const Observation& observed, Effects& out) {
 void Maintenance::take(LockStep step, const EtcdReply& reply, Effects& out) {
   const Observation& observed = reply.observed;
   round_.is_under_way = false;
-  if (!reply.result)
-    return;  // the next round reads what has happened
-  const auto* range = std::get_if<etcd::RangeResult>(&*reply.result);
-  const auto* lease = std::get_if<etcd::Lease>(&*reply.result);
-  const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result);
+  // After an error, the next round reads what has happened.
+  const auto* range = etcd::answer_as<etcd::RangeResult>(reply.result);
+  const auto* lease = etcd::answer_as<etcd::Lease>(reply.result);
+  const auto* txn = etcd::answer_as<etcd::TxnResult>(reply.result);
   if (step == LockStep::kReadLock && range != nullptr)
     took_lock(reply, *range, out);
   if (step == LockStep::kKeepAlive && lease != nullptr && lease->ttl != Duration::zero())
@@ -212,18 +211,16 @@ void Maintenance::decide(const Now& now, const Observation& observed, Effects& o
 // or a pause has changed since they were read.
 etcd::Txn Maintenance::lock_txn(const Observation& observed, etcd::LeaseId lease,
                                 const std::string& down) const {
-  constexpr auto kUnchanged = etcd::Compare::What::kModRevision;
   const std::string& app = observed.config.app;
   const record::PatroniCluster& patroni = round_.patroni;
   const std::string value = to_text(observed.self()) + " " + to_text(round_.choice.work) + " " +
                             observed.config.name + " " + down;
-  etcd::Txn txn{{{kUnchanged, record::maintenance_lock_key(app), round_.lock.revision}},
+  etcd::Txn txn{{etcd::unchanged(record::maintenance_lock_key(app), round_.lock.revision)},
                 {etcd::Put{record::maintenance_lock_key(app), value, lease}}};
-  txn.compares.push_back(
-      {kUnchanged, record::patroni_prefix(app) + "leader", patroni.leader_revision});
-  txn.compares.push_back({kUnchanged, record::patroni_sync_key(app), patroni.sync_revision});
-  txn.compares.push_back({kUnchanged, record::patroni_config_key(app), patroni.config_revision});
-  txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
+  txn.compares.push_back(etcd::unchanged(record::patroni_leader_key(app), patroni.leader_revision));
+  txn.compares.push_back(etcd::unchanged(record::patroni_sync_key(app), patroni.sync_revision));
+  txn.compares.push_back(etcd::unchanged(record::patroni_config_key(app), patroni.config_revision));
+  txn.compares.push_back(etcd::unchanged(record::paused_key(app), 0));
   return txn;
 }
 

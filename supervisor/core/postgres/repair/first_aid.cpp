@@ -20,9 +20,7 @@ FirstAid::Ailment FirstAid::find(const Now& now, const Observation& observed, co
   const health::Report* own = signs.report;
   const Duration patience = kAidPatience / observed.config.rules.repair_speedup;
   const bool etcd_works = observed.view.keys_are_current(now) && observed.view.list_is_current(now);
-  // It may also end at each start.
-  const bool runs = observed.host.patroni.state != Process::State::kStopped &&
-                    observed.host.patroni.state != Process::State::kUnknown;
+  const bool runs = observed.host.patroni.should_run();
   const bool silent =
       silent_.holds_for(runs && signs.patroni_is_silent && etcd_works, now.boot, patience);
   const bool stopped = stopped_.holds_for(own != nullptr && !own->primary && !own->stopped.empty(),

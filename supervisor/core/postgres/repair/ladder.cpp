@@ -26,9 +26,8 @@ Duration scaled(Duration time, const Observation& observed) {
 }
 
 bool patroni_should_work(const Observation& observed) {
-  const Process::State state = observed.host.patroni.state;
-  const bool runs = state != Process::State::kStopped && state != Process::State::kUnknown;
-  return runs && observed.config.runs_patroni && !observed.view.patroni_paused();
+  return observed.host.patroni.should_run() && observed.config.runs_patroni &&
+         !observed.view.patroni_paused();
 }
 
 // A full disk stops the ladder, too. But such a node still compares its WAL, because only a clone

@@ -13,9 +13,8 @@ constexpr Duration kHoldIsShownFor = seconds(2);       // the journal looks once
 // outlasts a node's daemon, and gossip may have the address of a copied volume.
 std::string address_called(const Observation& observed, const record::PatroniCluster* patroni,
                            const std::string& name) {
-  if (patroni != nullptr && patroni->members.contains(name) &&
-      !patroni->members.at(name).address.empty())
-    return patroni->members.at(name).address;
+  if (patroni != nullptr && !patroni->member(name).address.empty())
+    return patroni->member(name).address;
   std::string address;
   for (const auto& [id, member] : observed.gossip.members()) {
     if (member.info.name == name && (address.empty() || observed.alive(id)))

@@ -14,10 +14,6 @@ constexpr Duration kPrimaryStartsWithin = minutes(1);
 constexpr Duration kUpgradeWriteTakes = seconds(5);
 constexpr Duration kUpgradeWriteRests = milliseconds(500);
 
-etcd::Compare unchanged_key(std::string key, std::int64_t revision) {
-  return {etcd::Compare::What::kModRevision, std::move(key), revision};
-}
-
 }  // namespace
 
 void UpgradeAttempt::enter(const Now& now, UpgradeStage stage) {
@@ -217,7 +213,7 @@ void UpgradeAttempt::write(const Now& now, const Observation& observed, UpgradeW
 // version.
 etcd::Txn UpgradeAttempt::holding(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
-  return {{unchanged_key(prefix + "leader", lock_.patroni.leader_revision)},
+  return {{etcd::unchanged(prefix + "leader", lock_.patroni.leader_revision)},
           {etcd::Put{prefix + "leader", config.name, lock_.lease},
            etcd::Delete{prefix + "members/" + config.name}}};
 }
@@ -226,9 +222,9 @@ etcd::Txn UpgradeAttempt::holding(const AgentConfig& config) const {
 // because an empty node would then make a new database.
 etcd::Txn UpgradeAttempt::decision(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
-  etcd::Txn txn{{unchanged_key(prefix + "initialize", lock_.patroni.database_revision)},
+  etcd::Txn txn{{etcd::unchanged(prefix + "initialize", lock_.patroni.database_revision)},
                 {etcd::Put{prefix + "initialize", state_->disk.ready, {}}}};
-  txn.compares.push_back(unchanged_key(prefix + "leader", held_revision_));
+  txn.compares.push_back(etcd::unchanged(prefix + "leader", held_revision_));
   // Both copies are complete, so either can be elected without a vote.
   if (lock_.patroni.quorum_commit)
     txn.writes.emplace_back(
@@ -244,7 +240,7 @@ etcd::Txn UpgradeAttempt::decision(const AgentConfig& config) const {
 void UpgradeAttempt::take(UpgradeWrite write, const EtcdReply& reply) {
   if (stage_ != (write == UpgradeWrite::kHold ? UpgradeStage::kStops : UpgradeStage::kDecides))
     return;
-  const auto* txn = reply.result ? std::get_if<etcd::TxnResult>(&*reply.result) : nullptr;
+  const auto* txn = etcd::answer_as<etcd::TxnResult>(reply.result);
   writes_from_ = reply.now.boot + kUpgradeWriteRests;
   if (txn == nullptr)
     return;

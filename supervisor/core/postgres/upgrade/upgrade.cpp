@@ -170,7 +170,7 @@ void Upgrade::call_off(const Observation& observed, Effects& out) {
   if (is_foreign)
     return;
   const std::string key = record::patroni_initialize_key(observed.config.app);
-  etcd::Txn txn{{{etcd::Compare::What::kModRevision, key, view.database_revision()}},
+  etcd::Txn txn{{etcd::unchanged(key, view.database_revision())},
                 {etcd::Put{key, view.database(), {}}}};
   calls_off_ = true;
   out.ask(UpgradeWrite::kCallOff, view.voter(), std::move(txn), kCallOffTakes);
