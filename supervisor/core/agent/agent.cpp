@@ -43,7 +43,7 @@ bool Agent::Impl::only_watches() const {
 // True if the failover must hear of it now.
 bool Agent::Impl::judge(const Now& now) {
   const auto verdict = judge_.verdict(now.boot, config_.sick_after, out_);
-  return verdict && database_.take(now, *verdict);
+  return verdict && database_.failover().handle(now, *verdict);
 }
 
 // Each part may rely on what those before it have concluded in the same step. Their actions keep
@@ -59,7 +59,7 @@ void Agent::Impl::step(const Now& now) {
   // 1. The view, and the clients' route. It comes first, because clients wait for it, and a later
   //    action may wait for the disk.
   look_around(now, observed);
-  database_.note_route(now, upkeep_.route(now, observed));
+  database_.failover().note_route(now, upkeep_.route(now, observed));
 
   // 2. What this node is fit for. All roles depend on it.
   if (observed.host_known && !only_watches())
@@ -183,7 +183,7 @@ TimePoint Agent::Impl::step_due() const {
                                   work_.next_deadline(), upkeep_.next_deadline()});
   if (only_watches())
     return due;
-  return std::min({due, members_.next_deadline(), database_.next_deadline()});
+  return std::min({due, members_.next_deadline(), database_.failover().next_deadline()});
 }
 
 // While all voters live and nothing is under way, a step mostly finds that nothing has changed.

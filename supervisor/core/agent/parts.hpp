@@ -70,7 +70,7 @@ class Agent::Impl {
   }
   void take(const Now& now, const PostgresReplied& input) {
     recovery_.take(input);
-    database_.take(now, input);
+    database_.failover().handle(now, input);
     work_.take(now, observer_.observed(now), input, out_);
   }
   void take(const Now& now, const EtcdRestored& input);
@@ -78,13 +78,15 @@ class Agent::Impl {
   void take(const Now&, const StopRequested& input) { observer_.take(input); }
   void take(const Now& now, const PatroniAnswered& input) { work_.take(now, input, out_); }
   void take(const Now& now, const WorkOrdered& input) { work_.take(now, input); }
-  void take(const Now& now, const WalReceiverEnded& input) { database_.take(now, input, out_); }
+  void take(const Now& now, const WalReceiverEnded& input) {
+    database_.failover().handle(now, input, out_);
+  }
   bool take(const Now& now, const OpinionHeard& input) {
     judge_.take(now.boot, input);
     return judge(now);
   }
-  void take(const Now&, const SetupSeen& input) { database_.take(input); }
-  void take(const Now& now, const SetupStepEnded& input) { database_.take(now, input); }
+  void take(const Now&, const SetupSeen& input) { database_.setup().handle(input); }
+  void take(const Now& now, const SetupStepEnded& input) { database_.setup().handle(now, input); }
   void take(const Now& now, const ReplicaSeen& input) { work_.repair().take(now, input); }
   bool take(const Now&, const DataSeen& input) { return work_.repair().take(input); }
   void take(const Now&, const DatabaseSetAside&);
@@ -133,9 +135,17 @@ class Agent::Impl {
   void deliver(MaintenanceStep tag, const EtcdReply& reply) {
     maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_);
   }
-  void deliver(OneOf<DefaultsStep, SetupProgressStep, FailoverStep, PrimaryStatus> auto tag,
-               const EtcdReply& reply) {
-    database_.take(tag, reply, out_);
+  void deliver(DefaultsStep tag, const EtcdReply& reply) {
+    database_.defaults().handle(reply.observed, tag, reply.result, out_);
+  }
+  void deliver(SetupProgressStep tag, const EtcdReply& reply) {
+    database_.setup().handle(reply.observed, tag, reply.result, out_);
+  }
+  void deliver(FailoverStep tag, const EtcdReply& reply) {
+    database_.failover().handle(tag, reply, out_);
+  }
+  void deliver(PrimaryStatus tag, const EtcdReply& reply) {
+    database_.failover().handle(tag, reply);
   }
 
   // Without its key or its state, a node does not know what it promised. So it starts no program,

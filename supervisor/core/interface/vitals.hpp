@@ -19,12 +19,12 @@ constexpr const char* kRestores = "restores a backup";
 struct Report {
   bool primary = false;
   std::uint64_t timeline = 0;  // of a primary
-  bool answers = false;        // this and the next five: see Diagnosis
-  bool fit = false;
-  bool busy = false;
-  std::string fault;
-  std::string sick;
-  std::uint32_t ailing_ms = 0;
+  bool answers = false;
+  bool fit = false;   // PostgreSQL and the disk work
+  bool busy = false;  // clients wait for the processor; that is no fault
+  std::string fault;  // why a new session cannot commit, or a standby cannot work; empty: it can
+  std::string sick;   // why this primary should be replaced; empty: it should not
+  std::uint32_t ailing_ms = 0;  // the age of a fault that will make it sick
   bool streams = false;
   bool alone = false;  // commits wait for no standby
   std::uint64_t received = 0;

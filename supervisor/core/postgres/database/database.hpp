@@ -14,42 +14,18 @@ namespace fluxpg::supervisor {
 
 class Database {
  public:
-  // ---- inputs ----
-  void take(DefaultsStep step, const EtcdReply& reply, Effects& out) {
-    of_cluster_.defaults.handle(reply.observed, step, reply.result, out);
-  }
-  void take(SetupProgressStep step, const EtcdReply& reply, Effects& out) {
-    of_cluster_.setup.handle(reply.observed, step, reply.result, out);
-  }
-  void take(FailoverStep step, const EtcdReply& reply, Effects& out) {
-    of_cluster_.failover.handle(step, reply, out);
-  }
-  void take(PrimaryStatus tag, const EtcdReply& reply, Effects&) {
-    of_cluster_.failover.handle(tag, reply);
-  }
-  void take(const Now& now, const PostgresReplied& input) {
-    of_cluster_.failover.handle(now, input);
-  }
-  void take(const Now& now, const WalReceiverEnded& input, Effects& out) {
-    of_cluster_.failover.handle(now, input, out);
-  }
-  bool take(const Now& now, const PrimarySick& input) {
-    return of_cluster_.failover.handle(now, input);
-  }
-  void take(const SetupSeen& input) { of_cluster_.setup.handle(input); }
-  void take(const Now& now, const SetupStepEnded& input) { of_cluster_.setup.handle(now, input); }
+  // These parts take their inputs themselves.
+  PatroniDefaults& defaults() { return of_cluster_.defaults; }
+  DatabaseSetup& setup() { return of_cluster_.setup; }
+  Failover& failover() { return of_cluster_.failover; }
 
   // Call these before tick().
   void note_streaming(const Now& now, const Observation& observed, bool streams, Effects& out) {
     of_cluster_.failover.note_streaming(streams);
     resignation_.tick(now, observed, streams, out);
   }
-  void note_route(const Now& now, LeaderWatch watch) {
-    of_cluster_.failover.note_route(now, watch);
-  }
   void hold_patroni(bool is_held) { patroni_is_held_ = is_held; }
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
-  TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }
   // This node has changed its cluster.
   void forget_cluster() { of_cluster_ = {}; }
 

@@ -146,11 +146,11 @@ void add_progress(const Findings& f, TimePoint now, Report& out) {
 
 }  // namespace
 
-Diagnosis diagnose(const Findings& f, TimePoint now, Duration patience) {
+Report diagnose(const Findings& f, TimePoint now, Duration patience) {
   Symptoms symptoms;
   examine_disk(f, now, patience, symptoms);
   examine_login(f, now, symptoms);
-  Diagnosis out;
+  Report out;
   out.answers =
       f.login != Login::kDown && f.login != Login::kDamaged && f.login_waits.length(now) < kTooLong;
   out.fit = symptoms.empty();
@@ -165,34 +165,30 @@ Diagnosis diagnose(const Findings& f, TimePoint now, Duration patience) {
   // disk.
   add_wait(symptoms, "its checkpointer or WAL writer has been stopped",
            f.upkeep_is_stopped.length(now), Cure::kPerhaps);
+  Duration ailing{};
   for (const Symptom& symptom : symptoms) {
     if (symptom.cure == Cure::kNone)
       continue;
     const Duration watched = std::min(symptom.length, now - f.awake_since);
     if (symptom.cure == Cure::kFailover)
-      out.ailing = std::max(out.ailing, watched);
+      ailing = std::max(ailing, watched);
     if (out.sick.empty() &&
         watched >= patience * (symptom.cure == Cure::kFailover ? 1 : kLongPatience))
       out.sick = symptom.text;
   }
+  out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(ailing)));
   return out;
 }
 
 Report report_of(Findings& f, TimePoint now, Duration patience) {
-  const Diagnosis diagnosis = diagnose(f, now, patience);
+  Report out = diagnose(f, now, patience);
   const bool down = f.login == Login::kDown;
   // A sick primary is not cured by going down.
-  if (!down || !f.primary || !diagnosis.sick.empty())
-    f.sick = diagnosis.sick;
-  Report out;
+  if (!down || !f.primary || !out.sick.empty())
+    f.sick = out.sick;
+  out.sick = f.sick;
   out.primary = f.primary;
   out.timeline = f.sample.timeline;
-  out.answers = diagnosis.answers;
-  out.fit = diagnosis.fit;
-  out.busy = diagnosis.busy;
-  out.fault = diagnosis.fault;
-  out.sick = f.sick;
-  out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));
   out.login_is_damaged = f.login == Login::kDamaged;
   out.lacks_module = !down && f.sample.lacks_module;
   out.replay_is_held = !down && f.sample.replay_is_held;

@@ -13,15 +13,9 @@ namespace fluxpg::supervisor::health {
 // patience.
 constexpr int kLongPatience = 6;
 
-struct Diagnosis {
-  bool answers = false;
-  bool fit = false;   // PostgreSQL and the disk work
-  bool busy = false;  // clients wait for the processor; that is no fault
-  std::string fault;  // why a new session cannot commit, or a standby cannot work; empty: it can
-  std::string sick;   // why this primary should be replaced; empty: it should not
-  Duration ailing{};  // the age of a fault that will make it sick
-};
-Diagnosis diagnose(const Findings& findings, TimePoint now, Duration patience);
+// Fills the fields of the report from `answers` to `ailing_ms`.
+Report diagnose(const Findings& findings, TimePoint now, Duration patience);
+
 // The part of this node's report that follows from its findings.
 Report report_of(Findings& findings, TimePoint now, Duration patience);
 

@@ -18,7 +18,7 @@ TEST(AbandonedData, IsKeptIfItWasElected) {
       database.tick(core.now, core.observed(), false, core.out);
       for (const Asked& one : core.asked()) {
         if (const auto* step = std::get_if<FailoverStep>(&one.purpose))
-          database.take(*step, {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
+          database.failover().handle(*step, {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
       }
     }
     return core.persistent.clones_postgres;
@@ -46,7 +46,7 @@ std::vector<RunPatroni> runs_under(const std::string& voter) {
     database.tick(core.now, core.observed(), false, core.out);
     for (const Asked& one : core.asked()) {
       if (const auto* step = std::get_if<FailoverStep>(&one.purpose))
-        database.take(*step, {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
+        database.failover().handle(*step, {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
     }
   }
   return core.done<RunPatroni>();

@@ -14,7 +14,7 @@ struct Patient {
   Sample next;
   TimePoint now{minutes(60)};
 
-  Diagnosis second(const std::function<void(Patient&)>& fault) {
+  Report second(const std::function<void(Patient&)>& fault) {
     now += seconds(1);
     next.timeline = next.needed = 1;
     next.sender_timeout = seconds(10);
@@ -44,7 +44,7 @@ void expect_courses(const std::vector<Course>& courses) {
     int fault = kNot;
     int sick = kNot;
     for (int second = 0; second < 600; ++second) {
-      const Diagnosis diagnosis = patient.second(course.fault);
+      const Report diagnosis = patient.second(course.fault);
       if (fault == kNot && !diagnosis.fault.empty()) fault = second;
       if (sick == kNot && !diagnosis.sick.empty()) sick = second;
     }
@@ -58,7 +58,7 @@ TEST(Diagnosis, ComputingSessionsMakeItBusyButNotSick) {
   Patient patient;
   patient.f.cores = 2;
   const auto is_busy_after = [&patient](int length, std::size_t computing) {
-    Diagnosis last;
+    Report last;
     for (int second = 0; second < length; ++second) last = patient.second([computing](Patient& p) { p.next.computing = computing; });
     return last.busy;
   };
