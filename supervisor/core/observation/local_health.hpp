@@ -4,6 +4,7 @@
 // others.
 #pragma once
 
+#include <format>
 #include <string>
 
 #include "base/time.hpp"
@@ -23,16 +24,14 @@ class LocalHealth {
     const Duration jumped = (now.wall - last_.wall) - boot;
     const bool late = promised != kNever && now.boot > promised && now.boot - promised > kLate;
     if (suspended > kTolerance) {
-      set(now, dwell,
-          "just resumed from a suspension of " + std::to_string(to_ms(suspended)) + " ms");
+      set(now, dwell, std::format("just resumed from a suspension of {} ms", to_ms(suspended)));
     } else if (late) {
-      set(now, dwell,
-          "my own timers were " + std::to_string(to_ms(now.boot - promised)) + " ms late");
+      set(now, dwell, std::format("my own timers were {} ms late", to_ms(now.boot - promised)));
     } else if (jumped > kTolerance || jumped < -kTolerance) {
       // A clock that jumps again and again must not silence this node for ever, so a new jump does
       // not extend the wait.
       if (now.boot >= until_ + dwell)
-        set(now, dwell, "my clock jumped by " + std::to_string(to_ms(jumped)) + " ms");
+        set(now, dwell, std::format("my clock jumped by {} ms", to_ms(jumped)));
     }
     last_ = now;
   }

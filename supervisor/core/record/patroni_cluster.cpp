@@ -1,6 +1,7 @@
 #include "supervisor/core/record/patroni_cluster.hpp"
 
 #include <algorithm>
+#include <format>
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
@@ -192,7 +193,7 @@ std::string reason(const ReplacedPrimary& replaced) {
 
 std::string to_text(const std::vector<TimePart>& parts) {
   const auto time = [](std::int64_t ms) {
-    return std::to_string(ms / 1000) + "." + std::to_string(100 + ms % 1000 / 10).substr(1) + " s";
+    return std::format("{}.{:02} s", ms / 1000, ms % 1000 / 10);
   };
   std::int64_t sum = 0;
   std::string list;

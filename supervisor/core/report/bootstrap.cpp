@@ -1,5 +1,7 @@
 #include "supervisor/core/report/bootstrap.hpp"
 
+#include <format>
+
 #include "base/check.hpp"
 #include "base/day.hpp"
 #include "supervisor/core/report/survival.hpp"
@@ -134,8 +136,7 @@ struct DoubtWords {
     return it.address + " is listed and silent: it may hold the only copy of the data";
   }
   std::string operator()(const doubt::NoMajorityHere& it) const {
-    return std::to_string(it.here) + " of " + std::to_string(it.counted) +
-           " nodes are here, more than half are needed";
+    return std::format("{} of {} nodes are here, more than half are needed", it.here, it.counted);
   }
   std::string operator()(const doubt::UnknownCopy& it) const {
     return with_address(it.node) +
@@ -177,8 +178,7 @@ struct RefusalWords {
     return "it has promised round " + std::to_string(it.round);
   }
   std::string operator()(const plan_refusal::CountsMore& it) const {
-    return "it counts " + std::to_string(it.own) + " nodes, the plan only " +
-           std::to_string(it.of_plan);
+    return std::format("it counts {} nodes, the plan only {}", it.own, it.of_plan);
   }
   std::string operator()(const plan_refusal::EarlierPlanRuns&) const {
     return "the etcd of its earlier plan has not been given up yet";
@@ -228,10 +228,9 @@ supervisor::Activity activity_of(const verdict::FoundingPlan& plan,
   };
   switch (wait.kind) {
     case Kind::kPromises:
-      return founding(
-          std::to_string(wait.promises) +
-          " promises; all nodes that could found one must give theirs, more than half of " +
-          std::to_string(plan.counted));
+      return founding(std::format(
+          "{} promises; all nodes that could found one must give theirs, more than half of {}",
+          wait.promises, plan.counted));
     case Kind::kStart:
       return founding("its proposer to start it");
     case Kind::kCommit:

@@ -1,5 +1,7 @@
 #include "supervisor/core/report/membership.hpp"
 
+#include <format>
+
 #include "base/check.hpp"
 #include "base/names.hpp"
 
@@ -68,14 +70,13 @@ std::string dead_and_listing(const supervisor::Silence& silence) {
 }
 
 std::string voters_of_seats(const supervisor::SeatCount& count) {
-  return std::to_string(count.voters) + " of " + std::to_string(count.seats);
+  return std::format("{} of {}", count.voters, count.seats);
 }
 
 std::string why_it_steps_down(const cause::StepsDown& step) {
   switch (step.why) {
     case cause::StepsDown::Why::kTooManyVoters:
-      return "there are " + std::to_string(step.count.voters) + " voters instead of " +
-             std::to_string(step.count.seats);
+      return std::format("there are {} voters instead of {}", step.count.voters, step.count.seats);
     case cause::StepsDown::Why::kSuccessorWaits:
       return "an eligible node waits for a seat";
     case cause::StepsDown::Why::kWorseOfTwo:
@@ -153,8 +154,8 @@ struct WaitWords {
   std::string operator()(const wait_for::EndOfPlannedStop& it) const {
     const std::string sooner =
         it.flux_may_drop_it ? ", unless Flux drops it (" + it.silence.listing + ")" : "";
-    return dead_for(it.silence) + ", announced a planned stop: waited for " +
-           whole_seconds(it.needed) + sooner;
+    return std::format("{}, announced a planned stop: waited for {}{}", dead_for(it.silence),
+                       whole_seconds(it.needed), sooner);
   }
   std::string operator()(const wait_for::SilenceOfUnlisted& it) const {
     return dead_for(it.silence) + " and unlisted: evicted after " + whole_seconds(it.needed);
@@ -178,13 +179,12 @@ struct WaitWords {
     return "evictions are paused" + cause_of_eviction();
   }
   std::string operator()(const wait_for::Budget& it) const {
-    return "a new voter: " + std::to_string(it.used) +
-           " removed voters have no replacement yet, and no more than " +
-           std::to_string(it.allowed) + " may";
+    return std::format(
+        "a new voter: {} removed voters have no replacement yet, and no more than {} may", it.used,
+        it.allowed);
   }
   std::string operator()(const wait_for::Cosigners& it) const {
-    return std::to_string(it.needed) + " of the other voters have to sign, and " +
-           std::to_string(it.living) + " live";
+    return std::format("{} of the other voters have to sign, and {} live", it.needed, it.living);
   }
   std::string operator()(const wait_for::Consent&) const {
     return "its consent, which takes up to two minutes";
@@ -211,7 +211,7 @@ struct WaitWords {
     return std::string("it is ") + to_text(it.present);
   }
   std::string operator()(const wait_for::EmptySeat& it) const {
-    return "all " + std::to_string(it.seats) + " voter slots are taken";
+    return std::format("all {} voter slots are taken", it.seats);
   }
   std::string operator()(const wait_for::CatchingUp& it) const {
     if (it.stuck_for < seconds(5))
@@ -237,8 +237,8 @@ struct DelayWords {
            ", when no call for it can be under way any more";
   }
   std::string operator()(const delay::ForRemainingEtcds& it) const {
-    return "answers of the etcds of those that remain: " + std::to_string(it.answered) +
-           " of the " + std::to_string(it.needed) + " needed";
+    return std::format("answers of the etcds of those that remain: {} of the {} needed",
+                       it.answered, it.needed);
   }
   std::string operator()(const delay::ForLearnersEtcd&) const {
     return "an answer of the learner's etcd";
@@ -298,8 +298,8 @@ std::string words(const verdict::CertificateFlaw& flaw) {
     case Kind::kVeto:
       return "its certificate contains a veto";
     case Kind::kTooFewVotes:
-      return "only " + std::to_string(flaw.counted.agreeing) + " of the " +
-             std::to_string(flaw.counted.needed) + " needed votes are valid";
+      return std::format("only {} of the {} needed votes are valid", flaw.counted.agreeing,
+                         flaw.counted.needed);
     case Kind::kNoConsent:
       return "the member that leaves has not signed it";
   }
@@ -307,14 +307,14 @@ std::string words(const verdict::CertificateFlaw& flaw) {
 }
 
 std::string words(const verdict::Tally& counted, const std::map<MemberId, std::string>& names) {
-  std::string text = std::to_string(counted.agreeing) + " of " + std::to_string(counted.needed) +
-                     " needed votes say dead";
+  std::string text =
+      std::format("{} of {} needed votes say dead", counted.agreeing, counted.needed);
   if (counted.agreeing < counted.needed)
-    text += ", " + std::to_string(counted.needed - counted.agreeing) + " missing";
+    text += std::format(", {} missing", counted.needed - counted.agreeing);
   if (!counted.vetoes.empty())
     text += "; vetoed by " + named_members(counted.vetoes, names);
   if (counted.abstained > 0)
-    text += "; " + std::to_string(counted.abstained) + " abstained";
+    text += std::format("; {} abstained", counted.abstained);
   if (!counted.missing.empty())
     text += "; no vote from " + named_members(counted.missing, names);
   return text;
@@ -410,13 +410,13 @@ std::string words(const std::optional<supervisor::Delay>& delay) {
 }
 
 std::string decided(const record::Record& record) {
-  return "decided: " + record.command + " (" + to_text(record.change.rule) + ": " +
-         record.change.reason + ")";
+  return std::format("decided: {} ({}: {})", record.command, to_text(record.change.rule),
+                     record.change.reason);
 }
 
 std::string closed(const record::Record& record) {
   const std::string detail = record.detail.empty() ? "" : " (" + record.detail + ")";
-  return std::string("closed as ") + to_text(record.outcome) + ": " + record.command + detail;
+  return std::format("closed as {}: {}{}", to_text(record.outcome), record.command, detail);
 }
 
 }  // namespace fluxpg::report

@@ -1,6 +1,7 @@
 #include "supervisor/core/postgres/database/patroni_defaults.hpp"
 
 #include <algorithm>
+#include <format>
 
 #include "supervisor/core/record/patroni_config.hpp"
 
@@ -55,8 +56,8 @@ void PatroniDefaults::handle(const Observation& observed, DefaultsStep step,
     const char* mode = observed.config.strict_commit   ? "strict"
                        : observed.config.quorum_commit ? "quorum"
                                                        : "off";
-    out.info(std::string("Patroni's configuration in etcd was updated: SYNCHRONOUS=") + mode +
-             ", " + std::to_string(observed.instances) + " nodes");
+    out.info(std::format("Patroni's configuration in etcd was updated: SYNCHRONOUS={}, {} nodes",
+                         mode, observed.instances));
   }
 }
 

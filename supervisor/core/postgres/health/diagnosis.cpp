@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 
+#include <format>
 #include <utility>
 #include <vector>
 
@@ -88,8 +89,8 @@ void examine_senders(const Findings& f, Symptoms& out) {
     return;
   if (confirming + stuck >= s.needed)
     return out.push_back({"its WAL senders hang", stuck_for, Cure::kFailover});
-  out.push_back({"commits need " + std::to_string(s.needed) + " of its standbys, and it hears " +
-                 std::to_string(confirming)});
+  out.push_back(
+      {std::format("commits need {} of its standbys, and it hears {}", s.needed, confirming)});
 }
 
 void examine_commits(const Findings& f, TimePoint now, Duration patience, Symptoms& out) {
@@ -124,7 +125,7 @@ void add_stopped_process(const Findings& f, Report& out) {
     const bool matters_more = out.only_session_stopped && kind != kSessionProcess;
     if (!out.stopped.empty() && !matters_more)
       continue;
-    out.stopped = kind + " process " + std::to_string(process);
+    out.stopped = std::format("{} process {}", kind, process);
     out.only_session_stopped = kind == kSessionProcess;
   }
 }

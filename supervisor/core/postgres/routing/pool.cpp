@@ -1,5 +1,7 @@
 #include "supervisor/core/postgres/routing/pool.hpp"
 
+#include <format>
+
 #include "supervisor/core/record/patroni_config.hpp"
 
 namespace fluxpg::supervisor {
@@ -30,8 +32,8 @@ std::vector<Problem> settings_too_low(const health::Sample& server, std::uint64_
                          const std::string& harm) {
     if (value >= needed)
       return;
-    const std::string lack = name + " is " + std::to_string(value) + ", but " +
-                             std::to_string(nodes) + " nodes need at least ";
+    const std::string lack =
+        std::format("{} is {}, but {} nodes need at least ", name, value, nodes);
     found.push_back({"setting-too-low", "", lack + std::to_string(needed) + ". " + harm,
                      Severity::kWarning, name});
   };
@@ -98,8 +100,8 @@ void Pool::take(const ConnectionsSeen& seen, Effects& out) const {
   std::vector<TcpConnection> dead = dead_connections(seen.connections, others);
   if (dead.empty())
     return;
-  out.info("Ending connections whose other end has stopped answering: " +
-           std::to_string(dead.size()) + ", such as " + to_text(dead.front().peer) + ".");
+  out.info(std::format("Ending connections whose other end has stopped answering: {}, such as {}.",
+                       dead.size(), to_text(dead.front().peer)));
   out.push(EndConnections{std::move(dead)});
 }
 
@@ -145,9 +147,9 @@ void Pool::describe(const health::Sample& server, NodeStatus& status) const {
       continue;
     status.warn(
         "pool-pinned", report->name,
-        "the pool of " + report->name +
-            " refuses further advisory locks, temporary tables, held cursors and LISTEN, because " +
-            std::to_string(report->pinned) + " of its clients already need a session of their own");
+        std::format("the pool of {} refuses further advisory locks, temporary tables, held cursors "
+                    "and LISTEN, because {} of its clients already need a session of their own",
+                    report->name, report->pinned));
   }
 }
 

@@ -1,5 +1,7 @@
 #include "supervisor/core/postgres/routing/routing.hpp"
 
+#include <format>
+
 namespace fluxpg::supervisor {
 
 namespace {
@@ -121,8 +123,7 @@ void Routing::let_primary_stop(const Now& now, const std::vector<RouteNode>& nod
   drains_until_ = kNever;
   const char* why = is_drained ? "the pools have no transaction left"
                                : "a long transaction is ended, or a node did not answer";
-  out.info("The primary stops after " + std::to_string(to_ms(now.boot - holds_since_)) +
-           " ms: " + why + ".");
+  out.info(std::format("The primary stops after {} ms: {}.", to_ms(now.boot - holds_since_), why));
   out.push(LetPrimaryStop{});
 }
 
