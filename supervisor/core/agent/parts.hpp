@@ -3,7 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <concepts>
 
 #include "base/search.hpp"
 #include "supervisor/core/agent/agent.hpp"

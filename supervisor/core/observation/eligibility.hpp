@@ -5,8 +5,6 @@
 // nothing: it only moves roles.
 #pragma once
 
-#include <optional>
-
 #include "base/condition_timer.hpp"
 #include "discovery/agreement.hpp"
 #include "supervisor/core/observation/observation.hpp"

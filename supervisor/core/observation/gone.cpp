@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "base/search.hpp"
-#include "supervisor/core/observation/last_known_voters.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {

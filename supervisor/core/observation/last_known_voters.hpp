@@ -5,7 +5,6 @@
 // the daemon checks for a majority both with and without that member.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <vector>

@@ -1,7 +1,6 @@
 // The sentences about planned work and repairs.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "supervisor/core/interface/reasons/work.hpp"

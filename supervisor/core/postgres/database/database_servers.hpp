@@ -5,7 +5,6 @@
 #include <set>
 #include <vector>
 
-#include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 

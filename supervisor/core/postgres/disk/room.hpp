@@ -2,7 +2,6 @@
 // writes do. No I/O.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 

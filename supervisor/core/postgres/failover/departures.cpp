@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/search.hpp"
 #include "supervisor/core/interface/node_name.hpp"
 
 namespace fluxpg::supervisor {

@@ -1,7 +1,6 @@
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 
 #include <format>
-#include <utility>
 #include <vector>
 
 namespace fluxpg::supervisor::health {

@@ -2,8 +2,6 @@
 // I/O.
 #pragma once
 
-#include <string>
-
 #include "supervisor/core/interface/findings.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 
