@@ -2,7 +2,6 @@
 
 #include <fluxpg/contract.h>
 #include <locale.h>
-#include <pwd.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -59,11 +58,11 @@ std::vector<std::string> names_in(const std::string& folder) {
 
 // `right` is S_IROTH or S_IXOTH.
 bool postgres_may(const Settings& s, const std::string& path, mode_t right) {
-  const passwd* account = ::getpwnam(s.patroni_user.c_str());
+  const auto account = user_named(s.patroni_user);
   struct stat file {};
-  if (account == nullptr || ::stat(path.c_str(), &file) != 0)
+  if (!account || ::stat(path.c_str(), &file) != 0)
     return true;
-  const int shift = file.st_uid == account->pw_uid ? 6 : file.st_gid == account->pw_gid ? 3 : 0;
+  const int shift = file.st_uid == account->id ? 6 : file.st_gid == account->group ? 3 : 0;
   return ((file.st_mode >> shift) & right) != 0;
 }
 
@@ -180,7 +179,7 @@ std::string setup_failure_in(const std::string& output) {
 }
 
 std::vector<std::string> as_postgres(const Settings& s, std::vector<std::string> command) {
-  if (::geteuid() == 0 && ::getpwnam(s.patroni_user.c_str()) != nullptr)
+  if (::geteuid() == 0 && user_named(s.patroni_user))
     command.insert(command.begin(), {"setpriv", "--reuid=" + s.patroni_user,
                                      "--regid=" + s.patroni_user, "--init-groups"});
   return command;

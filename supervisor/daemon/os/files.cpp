@@ -46,11 +46,21 @@ Done sync_name(const std::string& path) {
 bool give_to(int fd, const std::string& owner) {
   if (owner.empty() || ::geteuid() != 0)
     return true;
-  const passwd* user = ::getpwnam(owner.c_str());
-  return user == nullptr || ::fchown(fd, user->pw_uid, user->pw_gid) == 0;
+  const auto user = user_named(owner);
+  return !user || ::fchown(fd, user->id, user->group) == 0;
 }
 
 }  // namespace
+
+std::optional<User> user_named(const std::string& name) {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 16384> texts{};
+  ::getpwnam_r(name.c_str(), &entry, texts.data(), texts.size(), &found);
+  if (found == nullptr)
+    return std::nullopt;
+  return User{entry.pw_uid, entry.pw_gid};
+}
 
 bool is_there(const std::string& path) {
   std::error_code error;

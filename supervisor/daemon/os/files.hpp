@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -11,6 +12,13 @@
 namespace fluxpg::daemon {
 
 using Done = Expected<void, std::string>;  // the error is one sentence that names the file
+
+struct User {
+  uid_t id;
+  gid_t group;
+};
+// Any thread may call it.
+std::optional<User> user_named(const std::string& name);
 
 // Both are false if that cannot be checked.
 bool is_there(const std::string& path);

@@ -1,11 +1,9 @@
 #include "supervisor/daemon/os/volume/upgrade_files.hpp"
 
 #include <fluxpg/contract.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <array>
 #include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/os/disk.hpp"
@@ -24,17 +22,12 @@ bool is_system_id(const std::string& text) {
   return number_from_decimal(text).value_or(0) != 0;
 }
 
-// The tools work in these folders as PostgreSQL's user. This may run beside the daemon's own
-// thread.
+// The tools work in these folders as PostgreSQL's user.
 bool make_folder_for(const std::string& owner, const std::string& folder) {
   if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
     return false;
-  passwd account{};
-  passwd* found = nullptr;
-  std::array<char, 4096> texts{};
-  ::getpwnam_r(owner.c_str(), &account, texts.data(), texts.size(), &found);
-  return ::geteuid() != 0 || found == nullptr ||
-         ::lchown(folder.c_str(), account.pw_uid, account.pw_gid) == 0;
+  const auto user = user_named(owner);
+  return ::geteuid() != 0 || !user || ::lchown(folder.c_str(), user->id, user->group) == 0;
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "supervisor/daemon/performers/etcd/etcd_restore.hpp"
 
-#include <pwd.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -83,7 +82,7 @@ void EtcdRestore::give_to_etcd(const std::string& made) {
       return fail(renamed.error());
     swap();
   };
-  if (::geteuid() != 0 || ::getpwnam(user.c_str()) == nullptr)
+  if (::geteuid() != 0 || !user_named(user))
     return complete();
   child({"chown", "-R", user + ":", made}, kSmallTakes, complete);
 }

@@ -1,7 +1,6 @@
 #include "supervisor/daemon/performers/proxy/hold_socket.hpp"
 
 #include <poll.h>
-#include <pwd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -10,6 +9,8 @@
 #include <cerrno>
 #include <cstring>
 #include <utility>
+
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::daemon {
 
@@ -21,11 +22,10 @@ HoldSocket::HoldSocket(const Context& context, const std::string& path, std::fun
   address.sun_family = AF_UNIX;
   path.copy(address.sun_path, sizeof(address.sun_path) - 1);
   ::unlink(path.c_str());
-  const passwd* user = ::getpwnam(context.settings.patroni_user.c_str());
+  const auto user = user_named(context.settings.patroni_user);
   if (::bind(listener_, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 &&
       ::chmod(path.c_str(), 0600) == 0 &&
-      (user == nullptr || ::chown(path.c_str(), user->pw_uid, user->pw_gid) == 0) &&
-      ::listen(listener_, 4) == 0) {
+      (!user || ::chown(path.c_str(), user->id, user->group) == 0) && ::listen(listener_, 4) == 0) {
     await_caller();
   } else {
     context.log.write(Level::kWarning, "A switchover will end running transactions: " + path +

@@ -5,7 +5,6 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
-#include <pwd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -14,6 +13,8 @@
 #include <cerrno>
 #include <cstring>
 #include <string_view>
+
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::daemon {
 
@@ -31,19 +32,15 @@ std::string_view netlink_rest(std::string_view bytes, std::size_t size) {
   return bytes.substr(std::min(bytes.size(), (size + 3) / 4 * 4));
 }
 
-uid_t id_of_user(const char* name) {
-  constexpr auto kOwnsNothing = static_cast<uid_t>(-1);
-  const passwd* user = ::getpwnam(name);
-  return user == nullptr ? kOwnsNothing : user->pw_uid;
-}
-
 // `user` has opened or accepted the connection.
 TcpConnection::Owner owner_of(uid_t user) {
-  static const uid_t kOfHaproxy = id_of_user("haproxy");
-  static const uid_t kOfPool = id_of_user("pgbouncer");
-  if (user == kOfHaproxy)
+  static const auto kHaproxyUser = user_named("haproxy");
+  static const auto kPoolUser = user_named("pgbouncer");
+  if (kHaproxyUser && user == kHaproxyUser->id)
     return TcpConnection::Owner::kHaproxy;
-  return user == kOfPool ? TcpConnection::Owner::kPool : TcpConnection::Owner::kOther;
+  if (kPoolUser && user == kPoolUser->id)
+    return TcpConnection::Owner::kPool;
+  return TcpConnection::Owner::kOther;
 }
 
 TcpConnection connection_from(std::string_view message) {

@@ -215,5 +215,11 @@ TEST(Log, SecretsAreRemoved) {
   EXPECT_EQ(without_secrets("user=a password=hunter22 hunter22", {"hunter22", "a"}), "user=a password=*** ***");
 }
 
+TEST(Users, AreFoundByName) {
+  ASSERT_TRUE(user_named("root"));
+  EXPECT_EQ(user_named("root")->id, 0U);
+  EXPECT_FALSE(user_named("no such user"));
+}
+
 }  // namespace
 }  // namespace fluxpg::daemon
