@@ -138,11 +138,12 @@ Done add_included(const std::string& directive, const std::filesystem::path& pat
   if (directive != "include_dir")
     return add_file(path, depth, settings);
   std::set<std::filesystem::path> files;
-  for (const auto& each : std::filesystem::directory_iterator(path, error)) {
+  error = each_entry(path, [&files](const DirectoryEntry& each) {
+    std::error_code unreadable;  // add_file() names such a file
     if (each.path().extension() == ".conf" && !each.path().filename().string().starts_with('.') &&
-        !each.is_directory(error))
+        !each.is_directory(unreadable))
       files.insert(each.path());
-  }
+  });
   if (error)
     return unexpected(path.string() + " cannot be read: " + error.message());
   for (const auto& file : files) {

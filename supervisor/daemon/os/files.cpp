@@ -8,7 +8,6 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
 
 #include "base/descriptor.hpp"
 
@@ -70,6 +69,15 @@ bool is_there(const std::string& path) {
 bool is_absent(const std::string& path) {
   std::error_code error;
   return !std::filesystem::exists(path, error) && !error;
+}
+
+std::error_code each_entry(const std::filesystem::path& directory,
+                           const std::function<void(const DirectoryEntry&)>& visit) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(directory, error), end; !error && it != end;
+       it.increment(error))
+    visit(*it);
+  return error;
 }
 
 Expected<std::string, std::string> read_file(const std::string& path, std::size_t max_bytes) {
@@ -144,8 +152,11 @@ Done make_directories(const std::string& path, mode_t mode) {
 }
 
 Done rename_durably(const std::string& from, const std::string& to) {
-  if (std::filesystem::exists(to))
+  std::error_code error;
+  if (std::filesystem::exists(to, error))
     return unexpected(from + " cannot be renamed: " + to + " exists already.");
+  if (error)
+    return unexpected(from + " cannot be renamed to " + to + ": " + error.message() + ".");
   if (::rename(from.c_str(), to.c_str()) != 0)
     return failed("renamed to " + to, from);
   return sync_name(to);

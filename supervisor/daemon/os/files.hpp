@@ -3,6 +3,8 @@
 
 #include <sys/types.h>
 
+#include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +25,10 @@ std::optional<User> user_named(const std::string& name);
 // Both are false if that cannot be checked.
 bool is_there(const std::string& path);
 bool is_absent(const std::string& path);
+using DirectoryEntry = std::filesystem::directory_entry;
+// Visits the entries in any order. Returns the error that has ended the listing early, if any.
+std::error_code each_entry(const std::filesystem::path& directory,
+                           const std::function<void(const DirectoryEntry&)>& visit);
 Expected<std::string, std::string> read_file(const std::string& path,
                                              std::size_t max_bytes = 1 << 20);
 // Replaces the file as a whole. The new content is on disk when this returns. `owner` is a user

@@ -9,6 +9,7 @@
 #include <functional>
 #include <vector>
 
+#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/volume/damaged_files.hpp"
 
 namespace fluxpg::daemon {
@@ -16,14 +17,6 @@ namespace fluxpg::daemon {
 using supervisor::health::kMb;
 
 namespace {
-
-template <class Visit>
-void each_entry(const std::string& directory, Visit visit) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator it(directory, error), end; !error && it != end;
-       it.increment(error))
-    visit(it->path());
-}
 
 std::uint64_t bytes_under(const std::filesystem::path& path) {
   struct stat found {};

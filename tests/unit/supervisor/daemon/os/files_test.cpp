@@ -221,5 +221,13 @@ TEST(Users, AreFoundByName) {
   EXPECT_FALSE(user_named("no such user"));
 }
 
+TEST(Renaming, FailsIfTheNewNameCannotBeChecked) {
+  const test::Scratch scratch;
+  scratch.write("old", "data");
+  std::filesystem::create_symlink("loop", scratch / "loop");
+  EXPECT_FALSE(rename_durably(scratch / "old", scratch / "loop"));
+  EXPECT_EQ(scratch.read("old"), "data");
+}
+
 }  // namespace
 }  // namespace fluxpg::daemon
