@@ -37,13 +37,10 @@ bool is_setup_file(const std::string& name) {
 // locale, which puts a.sql before B.sql.
 std::vector<std::string> names_in(const std::string& folder) {
   std::vector<std::string> names;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end;
-       entry.increment(error)) {
-    std::string name = entry->path().filename().string();
-    if (!name.starts_with('.'))
-      names.push_back(std::move(name));
-  }
+  each_entry(folder, [&names](const std::filesystem::path& file) {
+    if (!file.filename().string().starts_with('.'))
+      names.push_back(file.filename());
+  });
   std::ranges::sort(names);
   if (names.size() < 2)
     return names;

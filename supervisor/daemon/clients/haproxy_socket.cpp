@@ -18,20 +18,16 @@ constexpr Duration kAnswerDeadline = seconds(2);
 constexpr std::size_t kMaxHaproxyAnswer = 256 * 1024;
 
 struct Question {
-  Question(const Context& with, std::function<void(SocketAnswer)> then)
-      : context(with), done(std::move(then)), deadline(with.now().boot + kAnswerDeadline) {}
-
   const Context& context;
   std::function<void(SocketAnswer)> done;
-  TimePoint deadline;
-  Descriptor fd;
-  std::string answer;
+  TimePoint deadline = context.now().boot + kAnswerDeadline;
+  Descriptor fd{};
+  std::string answer{};
 };
 
 // One line always fits into the socket's buffer, so this does not block.
 std::string send_command(const std::string& path, const std::string& line, Descriptor& fd) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
+  sockaddr_un address{AF_UNIX, {}};
   if (path.size() >= sizeof(address.sun_path))
     return path + " is too long for a socket.";
   std::memcpy(address.sun_path, path.data(), path.size());
@@ -64,7 +60,7 @@ void read_answer(const std::shared_ptr<Question>& question) {
 
 void ask_socket(const Context& context, const std::string& path, const std::string& command,
                 std::function<void(SocketAnswer)> done) {
-  const auto question = std::make_shared<Question>(context, std::move(done));
+  const auto question = std::make_shared<Question>(Question{context, std::move(done)});
   const std::string error = send_command(path, command + "\n", question->fd);
   if (!error.empty())
     return question->done(unexpected(error));

@@ -19,14 +19,13 @@ namespace fs = std::filesystem;
 // prepares for later.
 Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
   const std::string log = data_dir + "/member/wal";
-  std::error_code error;
-  for (fs::directory_iterator it(log, error), end; !error && it != end; it.increment(error)) {
-    if (it->path().extension() == ".wal")
-      return true;
-  }
-  if (error && error != std::errc::no_such_file_or_directory)
+  bool has_log = false;
+  const std::error_code error = each_entry(log, [&has_log](const DirectoryEntry& entry) {
+    has_log = has_log || entry.path().extension() == ".wal";
+  });
+  if (!has_log && error && error != std::errc::no_such_file_or_directory)
     return unexpected(log + " cannot be read: " + error.message() + ".");
-  return false;
+  return has_log;
 }
 
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
@@ -44,20 +43,18 @@ Aside set_aside(const std::string& data_dir) {
   Aside aside;
   const fs::path path(data_dir);
   const std::string prefix = path.filename().string() + ".set-aside-";
-  std::error_code error;
-  for (fs::directory_iterator it(path.parent_path(), error), end; !error && it != end;
-       it.increment(error)) {
-    if (it->path().filename().string().rfind(prefix, 0) != 0)
-      continue;
+  each_entry(path.parent_path(), [&](const DirectoryEntry& entry) {
+    if (!entry.path().filename().string().starts_with(prefix))
+      return;
     ++aside.directories;
     std::error_code lost;  // a file may be deleted at this moment
-    for (fs::recursive_directory_iterator file(it->path(), lost), last; !lost && file != last;
+    for (fs::recursive_directory_iterator file(entry, lost), last; !lost && file != last;
          file.increment(lost)) {
       std::error_code gone;
       if (const auto size = file->is_regular_file(gone) ? file->file_size(gone) : 0; !gone)
         aside.bytes += size;
     }
-  }
+  });
   return aside;
 }
 

@@ -124,15 +124,12 @@ std::string own_commits_kept(const std::string& postgres_data_dir) {
 std::vector<std::string> old_copies(const std::string& data_dir) {
   const std::filesystem::path data(data_dir);
   std::vector<std::string> copies;
-  std::error_code error;
-  for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end;
-       !error && it != end; it.increment(error)) {
+  each_entry(data_dir + kOldCopyDirectory, [&](const std::filesystem::path& copy) {
     const bool is_of_upgrade =
-        it->path() == data / FLUXPG_UPGRADE || it->path() == data / FLUXPG_BEFORE_UPGRADE;
-    if (it->path().filename() != kKeptForGood && !is_of_upgrade &&
-        it->path() != data / FLUXPG_DUMPS)
-      copies.push_back(it->path());
-  }
+        copy == data / FLUXPG_UPGRADE || copy == data / FLUXPG_BEFORE_UPGRADE;
+    if (copy.filename() != kKeptForGood && !is_of_upgrade && copy != data / FLUXPG_DUMPS)
+      copies.push_back(copy);
+  });
   return copies;
 }
 

@@ -46,18 +46,16 @@ std::optional<DumpNote> note_about(const std::string& dump) {
 
 DumpFiles read_dump_files(const std::string& data_dir) {
   DumpFiles files;
-  std::error_code error;
-  for (std::filesystem::directory_iterator it(data_dir + "/" FLUXPG_DUMPS, error), end;
-       !error && it != end; it.increment(error)) {
-    const DumpTime time = std::strtoll(it->path().filename().c_str(), nullptr, 10);
+  each_entry(data_dir + "/" FLUXPG_DUMPS, [&](const std::filesystem::path& file) {
+    const DumpTime time = std::strtoll(file.filename().c_str(), nullptr, 10);
     const std::uint64_t bytes =
         time > 0 && !files.whole.contains(time) ? dump_bytes(dump_file(data_dir, time)) : 0;
     if (bytes == 0)
-      continue;
+      return;
     files.whole[time] = bytes;
     if (auto note = note_about(dump_file(data_dir, time)))
       files.notes[time] = std::move(*note);
-  }
+  });
   // Last, so that a dump which gets its name meanwhile does not count twice.
   files.unfinished = dump_bytes(dump_file(data_dir, kUnfinishedDump));
   return files;

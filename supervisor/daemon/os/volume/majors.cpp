@@ -31,12 +31,10 @@ std::string what_image_has(const Settings& settings) {
 std::vector<std::uint32_t> carried_majors(const Settings& settings) {
   // Outside the image there is no module, and the settings name the only major.
   std::set<std::uint32_t> majors;
-  std::error_code error;
-  for (std::filesystem::directory_iterator it(kMajorsFolder, error), end; !error && it != end;
-       it.increment(error)) {
-    if (is_there(it->path() / "bin/postgres-with-module"))
-      majors.insert(major_named(it->path().filename()));
-  }
+  each_entry(kMajorsFolder, [&majors](const std::filesystem::path& folder) {
+    if (is_there(folder / "bin/postgres-with-module"))
+      majors.insert(major_named(folder.filename()));
+  });
   if (majors.empty())
     return {settings.postgres_major};
   return {majors.begin(), majors.end()};

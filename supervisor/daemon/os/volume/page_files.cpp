@@ -39,20 +39,18 @@ bool holds_pages(std::string_view name) {
 // Descends so many levels, and takes the files there.
 bool add_files(const std::string& data_dir, const std::string& folder, int levels,
                std::vector<PageFile>& files) {
-  std::error_code error;
   bool complete = true;
-  for (std::filesystem::directory_iterator it(data_dir + "/" + folder, error), end;
-       !error && it != end; it.increment(error)) {
-    const std::string name = it->path().filename();
+  const auto error = each_entry(data_dir + "/" + folder, [&](const DirectoryEntry& entry) {
+    const std::string name = entry.path().filename();
     const std::string path = std::string(folder).append("/").append(name);
     std::error_code gone;
     if (levels > 0 && !name.starts_with("pgsql_tmp"))
       complete = add_files(data_dir, path, levels - 1, files) && complete;
     if (levels > 0 || !holds_pages(name))
-      continue;
-    if (const std::uint64_t bytes = it->file_size(gone); !gone && bytes > 0)
+      return;
+    if (const std::uint64_t bytes = entry.file_size(gone); !gone && bytes > 0)
       files.push_back({path, bytes});
-  }
+  });
   return complete && (!error || error == std::errc::no_such_file_or_directory ||
                       error == std::errc::not_a_directory);
 }

@@ -3,8 +3,8 @@
 #include <fcntl.h>
 #include <fluxpg/contract.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
+#include "base/descriptor.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 
 namespace fluxpg::daemon {
@@ -24,15 +24,15 @@ void Reserve::resize(std::uint64_t bytes) const {
   const Space before = measure();
   if (bytes == before.reserve)
     return;
-  const int fd =
-      ::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0644);
-  if (fd < 0)
+  const Descriptor held(
+      ::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0644));
+  if (!held)
     return;
+  const int fd = held.get();
   const auto size = static_cast<off_t>(bytes);
   // ext4 hands freed blocks out again only after its next commit.
   if ((bytes < before.reserve ? ::ftruncate(fd, size) : ::fallocate(fd, 0, 0, size)) == 0)
     ::fsync(fd);
-  ::close(fd);
 }
 
 // pg_basebackup, pg_rewind and pgBackRest copy nothing from pg_stat_tmp.

@@ -89,13 +89,13 @@ void EtcdRestore::give_to_etcd(const std::string& made) {
 
 bool EtcdRestore::is_swapped() const {
   const std::filesystem::path path(data());
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(path.parent_path(), error)) {
-    const std::string name = entry.path().filename().string();
-    if (name.starts_with(path.filename().string() + ".set-aside-") && name.ends_with(aside_mark()))
-      return true;
-  }
-  return false;
+  const std::string prefix = path.filename().string() + ".set-aside-";
+  bool found = false;
+  each_entry(path.parent_path(), [&](const std::filesystem::path& entry) {
+    const std::string name = entry.filename();
+    found = found || (name.starts_with(prefix) && name.ends_with(aside_mark()));
+  });
+  return found;
 }
 
 void EtcdRestore::swap() {

@@ -6,7 +6,6 @@
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -14,6 +13,7 @@
 #include <cstring>
 #include <string_view>
 
+#include "base/descriptor.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::daemon {
@@ -93,11 +93,8 @@ int ask_for_connections(int link, std::vector<TcpConnection>& all) {
 
 Expected<std::vector<TcpConnection>, std::string> tcp_connections() {
   std::vector<TcpConnection> all;
-  const int link = ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
-  const int error = ask_for_connections(link, all);
-  if (link >= 0)
-    ::close(link);
-  if (error != 0)
+  const Descriptor link(::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+  if (const int error = ask_for_connections(link.get(), all); error != 0)
     return unexpected(std::string(std::strerror(error)));
   return all;
 }

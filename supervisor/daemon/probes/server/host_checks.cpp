@@ -6,13 +6,13 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/un.h>
-#include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <filesystem>
 #include <sstream>
 
+#include "base/descriptor.hpp"
 #include "base/ids.hpp"
 #include "supervisor/daemon/clients/tool_report.hpp"
 #include "supervisor/daemon/os/files.hpp"
@@ -23,30 +23,25 @@ namespace {
 
 template <class Address>
 bool knock_at(int family, const Address& address) {
-  const int fd = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd < 0)
+  const Descriptor fd(::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!fd)
     return true;  // says nothing about the server
   const timeval limit{5, 0};
   for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
-    ::setsockopt(fd, SOL_SOCKET, option, &limit, sizeof limit);
+    ::setsockopt(fd.get(), SOL_SOCKET, option, &limit, sizeof limit);
   const std::array<std::uint32_t, 2> ssl_request{htonl(8), htonl(80877103)};
   char answer = 0;
   // A proxy that turns the connection away has reacted, too.
-  const bool reacted =
-      ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
-      (::send(fd, ssl_request.data(), sizeof ssl_request, MSG_NOSIGNAL) < 0 ||
-       ::recv(fd, &answer, 1, 0) >= 0 || errno != EAGAIN);
-  ::close(fd);
-  return reacted;
+  return ::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
+         (::send(fd.get(), ssl_request.data(), sizeof ssl_request, MSG_NOSIGNAL) < 0 ||
+          ::recv(fd.get(), &answer, 1, 0) >= 0 || errno != EAGAIN);
 }
 
 }  // namespace
 
 std::string write_through(const std::string& directory) {
-  const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const int error = fd >= 0 && ::futimens(fd, nullptr) == 0 && ::fsync(fd) == 0 ? 0 : errno;
-  if (fd >= 0)
-    ::close(fd);
+  const Descriptor fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const int error = fd && ::futimens(fd.get(), nullptr) == 0 && ::fsync(fd.get()) == 0 ? 0 : errno;
   // Other errors, such as a missing directory or permission, say nothing about the disk.
   const bool of_disk =
       error == EROFS || error == EIO || error == EUCLEAN || error == ESTALE || error == ENOTCONN;
@@ -73,8 +68,7 @@ std::string refusal_in(const std::string& file) {
 
 bool answers_tls_request(const std::string& host, std::uint16_t port) {
   if (host.starts_with('/')) {
-    sockaddr_un local{};
-    local.sun_family = AF_UNIX;
+    sockaddr_un local{AF_UNIX, {}};
     (host + "/.s.PGSQL." + std::to_string(port)).copy(local.sun_path, sizeof local.sun_path - 1);
     return knock_at(AF_UNIX, local);
   }
@@ -87,16 +81,14 @@ bool answers_tls_request(const std::string& host, std::uint16_t port) {
 
 std::vector<ProcessState> all_processes() {
   std::vector<ProcessState> found;
-  std::error_code error;
-  for (std::filesystem::directory_iterator it("/proc", error), end; !error && it != end;
-       it.increment(error)) {
-    const auto pid = number_from_decimal(it->path().filename().string());
+  each_entry("/proc", [&found](const std::filesystem::path& process) {
+    const auto pid = number_from_decimal(process.filename().string());
     // "17 (postgres) S 1 ...".
-    const std::string line = pid ? read_file(it->path() / "stat").value_or("") : "";
+    const std::string line = pid ? read_file(process / "stat").value_or("") : "";
     const std::size_t name = line.find('(') + 1;
     const std::size_t after = line.rfind(')');
     if (after == std::string::npos)
-      continue;
+      return;
     char state = 0;
     int parent = 0;
     std::istringstream fields(line.substr(after + 1));
@@ -111,7 +103,7 @@ std::vector<ProcessState> all_processes() {
     found.push_back({static_cast<int>(*pid), parent, line.substr(name, after - name),
                      state == 'T' || state == 't', own_ticks + kernel_ticks,
                      state == 'R' || state == 'D'});
-  }
+  });
   return found;
 }
 
