@@ -64,7 +64,7 @@ ARROWS = {
     "supervisor/core/postgres/variables": [*VIEWED, "supervisor/core/postgres/maintenance"],
     "supervisor/core/postgres/routing": VIEWED,
     "supervisor/core/agent": [*FACTS, *AGENT],
-    "supervisor/daemon/config/render": ["supervisor/core/record"],
+    "supervisor/daemon/config/render": ["supervisor/core/record", "supervisor/core/interface", "supervisor/daemon/config/own_node.hpp"],
     "supervisor/daemon/output/report": [*FACTS, "supervisor/core/interface"],
     "supervisor/daemon/config": [*FACTS, "supervisor/core/interface", "supervisor/daemon/os/files.hpp", "base/http/url.hpp"],
     "supervisor/daemon/runtime": [*CLIENTS, *AGENT, "gossip/wire", "discovery", "etcdctl-adapter",

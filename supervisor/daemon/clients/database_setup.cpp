@@ -223,4 +223,15 @@ void run_setup_step(const Context& context, const supervisor::RunSetupStep& step
   run_child(context, {as_postgres(s, command), kTakesAtMost, environment(s), output}, ended);
 }
 
+std::map<std::string, std::string> creation_settings(const Settings& s) {
+  if (s.initdb_args.empty() && s.import_from.empty())
+    return {};
+  return {{"initdb_args", s.initdb_args},
+          {"import_from", s.import_from},
+          {"follow", s.import_follow ? "on" : ""},
+          {"user", s.user},
+          {"database", s.database},
+          {"fault", setup_fault(s)}};
+}
+
 }  // namespace fluxpg::daemon

@@ -29,6 +29,8 @@ std::vector<std::string> as_postgres(const Settings& settings, std::vector<std::
 
 // One sentence if these settings cannot work; otherwise empty.
 std::string setup_fault(const Settings& settings);
+// What make-database needs to know. Empty if plain initdb can make the data.
+std::map<std::string, std::string> creation_settings(const Settings& settings);
 // The result arrives as SetupStepEnded.
 void run_setup_step(const Context& context, const supervisor::RunSetupStep& step);
 

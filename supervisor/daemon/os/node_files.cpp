@@ -9,7 +9,6 @@
 
 #include "base/text.hpp"
 #include "supervisor/daemon/config/render/certificates.hpp"
-#include "supervisor/daemon/config/render/hosts.hpp"
 
 namespace fluxpg::daemon {
 
@@ -73,24 +72,6 @@ Expected<ClusterKeys, std::string> derive_cluster_keys(const Settings& settings)
   return keys;
 }
 
-render::TlsFiles etcd_tls(const Settings& s) {
-  const std::string& d = s.etcd_tls_dir;
-  return {d + "/ca.crt", d + "/server.crt", d + "/server.key", d + "/client.crt",
-          d + "/client.key"};
-}
-
-render::TlsFiles patroni_tls(const Settings& s) {
-  render::TlsFiles files = etcd_tls(s);
-  files.client_certificate = s.etcd_tls_dir + "/patroni.crt";
-  files.client_key = s.etcd_tls_dir + "/patroni.key";
-  return files;
-}
-
-PostgresTls postgres_tls(const Settings& s) {
-  const std::string& d = s.etcd_tls_dir;
-  return {d + "/postgres-ca.crt", d + "/postgres.crt", d + "/postgres.key"};
-}
-
 Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self,
                         std::uint64_t serial) {
   std::string trusted;
@@ -114,8 +95,8 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
     made_for.append(" ").append(name);
   made_for.append("\n").append(render::ca_certificate(keys.ca_seeds.front(), settings.app));
 
-  const render::TlsFiles etcd = etcd_tls(settings);
-  const render::TlsFiles patroni = patroni_tls(settings);
+  const TlsFiles etcd = etcd_tls(settings);
+  const TlsFiles patroni = patroni_tls(settings);
   const PostgresTls postgres = postgres_tls(settings);
   const std::string marker = settings.etcd_tls_dir + "/made-for";
   Done done = make_directories(settings.etcd_tls_dir, 0755);
@@ -143,17 +124,6 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
 
 bool has_pool(const Settings& settings) {
   return settings.patroni_manage && is_there(FLUXPG_POOL_RUN);
-}
-
-Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted) {
-  const auto old = read_file(settings.hosts_file);
-  if (!old)
-    return unexpected(old.error());
-  std::vector<render::HostEntry> entries;
-  for (const auto& host : wanted.hosts)
-    entries.push_back({host.name, host.address});
-  const std::string content = render::with_our_hosts(*old, entries, wanted.keep_nodes);
-  return content == *old ? Done() : write_in_place(settings.hosts_file, content);
 }
 
 }  // namespace fluxpg::daemon

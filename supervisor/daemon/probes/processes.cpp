@@ -1,8 +1,10 @@
 #include "supervisor/daemon/probes/processes.hpp"
 
-#include "supervisor/daemon/clients/etcd_config.hpp"
+#include <format>
+
 #include "supervisor/daemon/clients/patroni_client.hpp"
 #include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/volume/majors.hpp"
 #include "supervisor/daemon/os/volume/upgrade_files.hpp"
 #include "supervisor/daemon/probes/diagnosis/wal_end.hpp"
@@ -24,6 +26,13 @@ constexpr Duration kAsidePeriod = minutes(1);
 Process find(const Programs& programs, const char* name) {
   const auto found = programs.find(name);
   return found == programs.end() ? Process{} : found->second;
+}
+
+// True if etcd's current configuration lets it listen on this address.
+bool etcd_listens_on(const Settings& settings, const std::string& address) {
+  const auto content = read_file(settings.etcd_config_file);
+  return !content ||
+         content->contains(std::format("https://{}:{}", address, settings.ports.etcd_peer));
 }
 
 }  // namespace

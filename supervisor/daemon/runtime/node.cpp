@@ -107,7 +107,7 @@ etcd::Access Node::access(const supervisor::EtcdTarget& target) const {
   if (target.own)
     return {"http://" + s.etcd_local_address + ":" + std::to_string(s.ports.etcd_client), "",
             std::nullopt};
-  const render::TlsFiles tls = etcd_tls(s);
+  const TlsFiles tls = etcd_tls(s);
   return {"https://" + target.host_name + ":" + std::to_string(target.endpoint.port),
           target.endpoint.address, http::Tls{tls.ca, tls.client_certificate, tls.client_key}};
 }

@@ -109,27 +109,28 @@ ProxySlots place(const ProxySlots& present, const std::vector<ProxyServer>& want
   return slots;
 }
 
-std::string haproxy_cfg(const HaproxyInputs& in) {
-  std::string text = "# Written by fluxpgd for " + in.address +
+std::string haproxy_cfg(const daemon::Settings& s, const daemon::Self& self,
+                        const HaproxyInputs& in) {
+  std::string text = "# Written by fluxpgd for " + self.address +
                      ", for the next start of HAProxy. node.cfg uses the variables.\nglobal\n";
   const auto set = [&text](const char* name, const std::string& value) {
     text += std::string("  setenv ") + name + " \"" + value + "\"\n";
   };
-  set("LISTEN", in.listen);
+  set("LISTEN", self.listen);
   set("GATEWAY", in.gateway);
   set("ANYBODY", in.anybody.empty() ? "0.0.0.0" : in.anybody);
   set("TRUSTED_NETWORKS", in.trusted_networks);
   set("APPLICATIONS", applications(in.trusted_networks));
   set("PRIVATE_NETWORKS", kPrivateNetworks);
   set("ROUTERS", in.exposed ? kPrivateNetworks : "0.0.0.0");
-  set("POSTGRES_PORT", std::to_string(in.postgres_port));
-  set("PATRONI_API_PORT", std::to_string(in.patroni_port));
-  set("PRIMARY_PORT", std::to_string(in.primary_port));
-  set("REPLICA_PORT", std::to_string(in.replica_port));
+  set("POSTGRES_PORT", std::to_string(s.ports.postgres));
+  set("PATRONI_API_PORT", std::to_string(s.ports.patroni));
+  set("PRIMARY_PORT", std::to_string(s.primary_port));
+  set("REPLICA_PORT", std::to_string(s.replica_port));
   set("SESSIONS_OF_ONE", std::to_string(in.max_connections / 4));
   set("SESSIONS_OF_UNTRUSTED", std::to_string(in.max_connections / 10));
-  set("CA", in.ca);
-  set("CERTIFICATE", in.certificate);
+  set("CA", postgres_tls(s).ca);
+  set("CERTIFICATE", postgres_tls(s).certificate);
   for (const Backend& backend : kBackends)
     text += backend_text(backend, in.slots);
   return text;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/endpoint.hpp"
+#include "supervisor/daemon/config/own_node.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
 
 namespace fluxpg::render {
@@ -27,23 +28,16 @@ using ProxySlots = std::vector<std::optional<ProxyServer>>;
 ProxySlots place(const ProxySlots& present, const std::vector<ProxyServer>& wanted);
 
 struct HaproxyInputs {
-  std::string address;               // of this node, as peers reach it
-  std::string listen = "127.0.0.1";  // address of its interface
-  // Of its network; the machine's own connections come from there.
+  // Of this node's network; the machine's own connections come from there.
   std::string gateway = "127.0.0.1";
   std::string anybody;  // this and the next two: see daemon::Trust
   bool exposed = false;
   std::string trusted_networks;                     // with spaces between them
   std::uint64_t max_connections = kMaxConnections;  // of PostgreSQL
-  std::string ca;                                   // path of a file, like `certificate`
-  std::string certificate;
-  std::uint16_t postgres_port = 5432;
-  std::uint16_t patroni_port = 8008;
-  std::uint16_t primary_port = 5433;
-  std::uint16_t replica_port = 5434;
   ProxySlots slots;
 };
-std::string haproxy_cfg(const HaproxyInputs& inputs);
+std::string haproxy_cfg(const daemon::Settings& settings, const daemon::Self& self,
+                        const HaproxyInputs& inputs);
 // True if the variables differ, because only the servers of a running HAProxy can change.
 bool needs_restart(std::string_view before, std::string_view after);
 

@@ -28,7 +28,7 @@ bool has_name(std::string_view line, std::string_view prefix) {
 
 }  // namespace
 
-std::string with_our_hosts(std::string_view old, const std::vector<HostEntry>& entries,
+std::string with_our_hosts(std::string_view old, const std::vector<supervisor::Host>& entries,
                            bool keep_nodes) {
   std::string result;
   std::string kept;
@@ -52,7 +52,7 @@ std::string with_our_hosts(std::string_view old, const std::vector<HostEntry>& e
     }
   }
   result.append(kBegin).push_back('\n');
-  for (const HostEntry& entry : entries) {
+  for (const supervisor::Host& entry : entries) {
     if (is_ipv4(entry.address) && is_host_name(entry.name))
       result += entry.address + " " + entry.name + "\n";
   }

@@ -5,19 +5,16 @@
 #include <string_view>
 #include <vector>
 
-namespace fluxpg::render {
+#include "supervisor/core/interface/action.hpp"
 
-struct HostEntry {
-  std::string name;
-  std::string address;
-};
+namespace fluxpg::render {
 
 // Returns `old` with a new block for `entries`. All other lines stay as they are, and a second call
 // changes nothing.
 // Leaves out entries without a valid IPv4 address and host name. They come from gossip, and a line
 // break in one could add any line to the file.
 // With `keep_nodes`, the old block's lines for names that begin with "node-" stay too.
-std::string with_our_hosts(std::string_view old, const std::vector<HostEntry>& entries,
+std::string with_our_hosts(std::string_view old, const std::vector<supervisor::Host>& entries,
                            bool keep_nodes = false);
 
 }  // namespace fluxpg::render

@@ -1,5 +1,6 @@
 #include "supervisor/daemon/config/render/patroni.hpp"
 
+#include <fluxpg/contract.h>
 #include <yaml-cpp/yaml.h>
 
 #include "supervisor/core/record/patroni_config.hpp"
@@ -42,26 +43,27 @@ std::string at(const std::string& address, std::uint16_t port) {
 // other addresses. Patroni needs a certificate, because otherwise it tells its peers to use plain
 // HTTP.
 void rest_api(YAML::Emitter& out, const PatroniInputs& in) {
+  const daemon::PostgresTls tls = postgres_tls(in.settings);
   {
     const Map section(out, "restapi");
-    text(out, "listen", at(FLUXPG_PATRONI_ADDRESS, in.patroni_port));
-    text(out, "connect_address", at(in.address, in.host_patroni_port));
-    text(out, "certfile", in.postgres_certificate);
-    text(out, "keyfile", in.postgres_key);
+    text(out, "listen", at(FLUXPG_PATRONI_ADDRESS, in.settings.ports.patroni));
+    text(out, "connect_address", at(in.self.address, in.settings.host_ports.patroni));
+    text(out, "certfile", tls.certificate);
+    text(out, "keyfile", tls.key);
     const Map authentication(out, "authentication");
     text(out, "username", "postgres");
-    text(out, "password", in.superuser_password);
+    text(out, "password", in.settings.superuser_password);
   }
   const Map section(out, "ctl");  // how Patroni and patronictl ask other nodes
-  text(out, "cacert", in.postgres_ca);
-  text(out, "certfile", in.postgres_certificate);
-  text(out, "keyfile", in.postgres_key);
+  text(out, "cacert", tls.ca);
+  text(out, "certfile", tls.certificate);
+  text(out, "keyfile", tls.key);
 }
 
 void etcd(YAML::Emitter& out, const PatroniInputs& in) {
   const Map section(out, "etcd3");
   std::vector<std::string> hosts;
-  for (const Endpoint& host : in.etcd_hosts)
+  for (const Endpoint& host : in.run.etcd_hosts)
     hosts.push_back(to_text(host));
   list(out, "hosts", hosts);
   text(out, "protocol", "https");
@@ -83,11 +85,12 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     plain(out, "ttl", 20);
     plain(out, "loop_wait", 5);
     plain(out, "retry_timeout", 5);
-    if (in.quorum_commit)
+    const bool quorum_commit = in.settings.synchronous != "off";
+    if (quorum_commit)
       text(out, "synchronous_mode", "quorum");
-    if (in.strict_commit)
+    if (in.run.strict_commit)
       plain(out, "synchronous_mode_strict", true);
-    plain(out, "maximum_lag_on_failover", record::maximum_lag_on_failover(in.quorum_commit));
+    plain(out, "maximum_lag_on_failover", record::maximum_lag_on_failover(quorum_commit));
     const Map postgresql(out, "postgresql");
     plain(out, "use_pg_rewind", true);
     plain(out, "use_slots", true);
@@ -100,10 +103,10 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "max_connections", std::to_string(kMaxConnections));
     for (const char* name : record::kReplicationLimits)
       text(out, name, record::kAmpleReplication);
-    for (const auto& [name, value] : in.parameters)
+    for (const auto& [name, value] : in.run.parameters)
       text(out, name.c_str(), value);
   }
-  if (in.restores) {
+  if (in.run.restores) {
     text(out, "method", "restore");
     const Map method(out, "restore");
     text(out, "command", "/usr/local/bin/backup restore");
@@ -127,7 +130,7 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
   text(out, "username", user);
   text(out, "password", password);
   text(out, "sslmode", "verify-ca");
-  text(out, "sslrootcert", in.postgres_ca);
+  text(out, "sslrootcert", postgres_tls(in.settings).ca);
   text(out, "channel_binding", channel_binding);
   // Saves a round trip when a standby turns to a new primary.
   if (std::string(key) == "replication" && in.pg_major >= "17")
@@ -154,21 +157,24 @@ void access(YAML::Emitter& out, const PatroniInputs& in) {
        "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_UNTRUSTED),
        rejects(FLUXPG_FROM_UNTRUSTED_OF_NODES), "host replication replicator all scram-sha-256",
        "host all all all scram-sha-256"});
-  if (in.local_reads)
+  if (in.settings.local_reads)
     rules.insert(rules.begin(), "local all " FLUXPG_TICKET_ROLE " trust");
   list(out, "pg_hba", rules);
   std::vector<std::string> identities{"fluxpg root postgres", "fluxpg postgres postgres",
                                       "fluxpg haproxy fluxpg_pool"};
-  if (in.local_reads)
+  if (in.settings.local_reads)
     identities.emplace_back("fluxpg pgbouncer fluxpg_pool");
   list(out, "pg_ident", identities);
 }
 
 void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
+  const daemon::PostgresTls tls = postgres_tls(in.settings);
+  const std::string& host = in.run.by_name ? in.self.name : in.self.address;
   const Map section(out, "postgresql");
-  text(out, "listen", at("127.0.0.1", in.postgres_port));  // HAProxy listens on the other addresses
-  text(out, "connect_address", at(in.postgres_host, in.host_postgres_port));
-  text(out, "data_dir", in.data_dir);
+  // HAProxy listens on the other addresses.
+  text(out, "listen", at("127.0.0.1", in.settings.ports.postgres));
+  text(out, "connect_address", at(host, in.settings.host_ports.postgres));
+  text(out, "data_dir", in.settings.postgres_data_dir);
   text(out, "bin_dir", "/usr/lib/postgresql/" + in.pg_major + "/bin");
   if (!in.creation.empty()) {
     const Map programs(out, "bin_name");
@@ -191,19 +197,19 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
   {
     const Map authentication(out, "authentication");
     // It also logs in over the socket, without TLS.
-    account(out, "superuser", "postgres", in.superuser_password, in, "prefer");
-    account(out, "replication", "replicator", in.replication_password, in, "require");
+    account(out, "superuser", "postgres", in.settings.superuser_password, in, "prefer");
+    account(out, "replication", "replicator", in.settings.replication_password, in, "require");
     // pg_rewind's role can read any file of the database, like the replication role. So it has the
     // same password.
-    account(out, "rewind", "rewind", in.replication_password, in, "require");
+    account(out, "rewind", "rewind", in.settings.replication_password, in, "require");
   }
   {
     const Map parameters(out, "parameters");
     text(out, "unix_socket_directories", FLUXPG_POSTGRES_RUN);
     text(out, "password_encryption", "scram-sha-256");
     text(out, "ssl", "on");
-    text(out, "ssl_cert_file", in.postgres_certificate);
-    text(out, "ssl_key_file", in.postgres_key);
+    text(out, "ssl_cert_file", tls.certificate);
+    text(out, "ssl_key_file", tls.key);
   }
   access(out, in);
 }
@@ -213,24 +219,24 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
 std::string patroni_yml(const PatroniInputs& in) {
   YAML::Emitter out;
   out << YAML::BeginMap;
-  text(out, "scope", in.app);
+  text(out, "scope", in.settings.app);
   text(out, "namespace", "/service/");
-  text(out, "name", in.name);
+  text(out, "name", in.self.name);
   rest_api(out, in);
   etcd(out, in);
   bootstrap(out, in);
   postgresql(out, in);
-  if (!in.standing.empty() || in.leaves) {
+  if (!in.run.standing.empty() || in.run.leaves) {
     const Map section(out, "tags");
-    if (!in.standing.empty())
-      text(out, "standing", in.standing);
-    if (in.leaves)
+    if (!in.run.standing.empty())
+      text(out, "standing", in.run.standing);
+    if (in.run.leaves)
       plain(out, "nosync", true);
   }
-  if (in.alone_under != 0)
-    plain(out, "alone_under", in.alone_under);
-  if (!in.departed.empty())
-    list(out, "departed", in.departed);
+  if (in.run.alone_under != 0)
+    plain(out, "alone_under", in.run.alone_under);
+  if (!in.run.departed.empty())
+    list(out, "departed", in.run.departed);
   if (!in.creation.empty()) {
     const Map section(out, "fluxpg");
     for (const auto& [name, value] : in.creation)

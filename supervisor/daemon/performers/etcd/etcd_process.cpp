@@ -4,7 +4,7 @@
 #include <cctype>
 #include <ctime>
 
-#include "supervisor/daemon/clients/etcd_config.hpp"
+#include "supervisor/daemon/config/render/etcd.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/volume/damaged_files.hpp"
 
@@ -83,7 +83,9 @@ void EtcdProcess::fail(const std::string& sentence) {
 }
 
 void EtcdProcess::begin(const supervisor::RunEtcd& run) {
-  const auto written = write_etcd_config(context_.settings, self_, run);
+  const Settings& s = context_.settings;
+  const auto written =
+      write_if_changed(s.etcd_config_file, render::etcd_yml(s, self_, run), s.etcd_user);
   if (!written)
     return fail("etcd is not started: " + written.error());
   control_.start(kEtcdProgram, [this](Expected<bool, RpcError> started) {

@@ -1,9 +1,13 @@
 #include "supervisor/daemon/performers/postgres/patroni_process.hpp"
 
+#include "supervisor/daemon/clients/database_setup.hpp"
+#include "supervisor/daemon/config/render/patroni.hpp"
+#include "supervisor/daemon/config/render/postgresql.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/memory.hpp"
+#include "supervisor/daemon/os/volume/damaged_files.hpp"
 #include "supervisor/daemon/os/volume/majors.hpp"
-#include "supervisor/daemon/performers/postgres/patroni_config.hpp"
 
 namespace fluxpg::daemon {
 
@@ -84,11 +88,25 @@ void PatroniProcess::begin(const supervisor::StopPatroni& stop) {
   });
 }
 
+// Returns true if Patroni's file has changed.
 Expected<bool, std::string> PatroniProcess::write_config(const supervisor::RunPatroni& run) const {
-  Settings settings = context_.settings;
+  Settings s = context_.settings;
   if (!replication_password_.empty())
-    settings.replication_password = replication_password_;
-  return write_patroni_config(settings, self_, run);
+    s.replication_password = replication_password_;
+  render::PatroniInputs in{s, self_, run, patroni_tls(s), std::to_string(major_for_creation(s))};
+  // pg_rewind deletes each file that the primary lacks.
+  in.keeps_data = run.keeps_data || !own_commits_kept(s.postgres_data_dir).empty();
+  in.postgresql_conf =
+      std::filesystem::path(s.patroni_config_file).parent_path() / "postgresql.conf";
+  in.creation = creation_settings(s);
+  if (!setup_steps(s).empty())
+    in.after_creation = s.setup_program + " --close";
+  const auto volume = volume_of(s.postgres_data_dir);
+  const std::string sized =
+      render::postgresql_conf({memory_limit(), volume ? volume->bytes : 0, s.postgres_data_dir});
+  if (auto written = write_if_changed(in.postgresql_conf, sized, s.patroni_user); !written)
+    return written;
+  return write_if_changed(s.patroni_config_file, render::patroni_yml(in), s.patroni_user);
 }
 
 void PatroniProcess::replicate_with(const std::string& password) {

@@ -75,8 +75,6 @@ void HaproxyProcess::finish(const std::string& trouble) {
 Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slots) {
   const Settings& s = context_.settings;
   render::HaproxyInputs in;
-  in.address = self_.address;
-  in.listen = self_.listen;
   const std::string routes = read_file("/proc/net/route").value_or("");
   const Trust trust = trust_of(s, self_.address, routes);
   // Docker forwards IPv6 from the gateway's address, so that address may be anybody on a public
@@ -91,14 +89,8 @@ Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slot
   const auto sessions = postgres.find("max_connections");
   if (sessions != postgres.end())
     in.max_connections = number_from_decimal(sessions->second).value_or(in.max_connections);
-  in.ca = postgres_tls(s).ca;
-  in.certificate = postgres_tls(s).certificate;
-  in.postgres_port = s.ports.postgres;
-  in.patroni_port = s.ports.patroni;
-  in.primary_port = s.primary_port;
-  in.replica_port = s.replica_port;
   in.slots = slots;
-  const std::string content = render::haproxy_cfg(in);
+  const std::string content = render::haproxy_cfg(s, self_, in);
   const auto old = read_file(s.haproxy_config_file);
   if (old && *old == content)
     return false;

@@ -1,11 +1,12 @@
 #include "supervisor/daemon/performers/proxy/own_certificate.hpp"
 
+#include <yaml-cpp/yaml.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/config/postgres_settings.hpp"
-#include "supervisor/daemon/performers/postgres/patroni_config.hpp"
 #include "supervisor/daemon/performers/proxy/certificate_pair.hpp"
 
 namespace fluxpg::daemon {
@@ -58,6 +59,16 @@ Expected<std::string, std::string> pem_of(const Settings& s, const std::string& 
   if (content && content->empty())
     return unexpected(path + " is empty");
   return content;
+}
+
+// True if Patroni tells the other nodes to reach this one's PostgreSQL by the name, and not by the
+// address.
+bool is_reached_by_name(const Settings& settings, const std::string& name) try {
+  return YAML::LoadFile(settings.patroni_config_file)["postgresql"]["connect_address"]
+      .as<std::string>()
+      .starts_with(name + ":");
+} catch (const std::exception&) {
+  return false;
 }
 
 OwnCertificate install_certificate(const Settings& s, const std::string& name) {

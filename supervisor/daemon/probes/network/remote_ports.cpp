@@ -76,7 +76,7 @@ void RemotePorts::connect(const Target& target) {
 // etcd would log a connection without a handshake. Any HTTP answer shows that the port is open,
 // and so does an error about our certificate.
 void RemotePorts::ask_etcd(const Target& target) {
-  const render::TlsFiles tls = etcd_tls(context_.settings);
+  const TlsFiles tls = etcd_tls(context_.settings);
   http::Request request;
   request.url = "https://" + host_name(target.node) + ":" + std::to_string(number_of(target.port)) +
                 "/version";

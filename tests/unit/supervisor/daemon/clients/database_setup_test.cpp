@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/performers/postgres/patroni_config.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::daemon {

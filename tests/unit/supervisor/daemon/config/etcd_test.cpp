@@ -8,18 +8,26 @@
 namespace fluxpg::render {
 namespace {
 
+struct EtcdInputs {
+  daemon::Settings settings;
+  daemon::Self self;
+  supervisor::RunEtcd run;
+};
+
+std::string etcd_yml(const EtcdInputs& in) { return render::etcd_yml(in.settings, in.self, in.run); }
+
 EtcdInputs etcd_inputs() {
   EtcdInputs in;
-  in.name = "n-aa";
-  in.data_dir = "/var/lib/etcd/data";
-  in.interface_address = "172.17.0.2";
-  in.host_client_port = 31002;
-  in.peer_url = "https://n-aa:31003";
-  in.client_url = "https://n-aa:31002";
-  in.initial_cluster = {{"n-aa", "https://n-aa:31003"}, {"n-bb", "https://n-bb:31013"}};
-  in.new_cluster = true;
-  in.token = "5f1e";
-  in.tls = {"/tls/ca.crt", "/tls/server.crt", "/tls/server.key", "/tls/client.crt", "/tls/client.key"};
+  in.settings.etcd_data_dir = "/var/lib/etcd/data";
+  in.settings.etcd_tls_dir = "/tls";
+  in.settings.host_ports.etcd_client = 31002;
+  in.self.listen = "172.17.0.2";
+  in.run.name = "n-aa";
+  in.run.peer_url = "https://n-aa:31003";
+  in.run.client_url = "https://n-aa:31002";
+  in.run.initial_cluster = {{"n-aa", "https://n-aa:31003"}, {"n-bb", "https://n-bb:31013"}};
+  in.run.new_cluster = true;
+  in.run.token = "5f1e";
   return in;
 }
 
@@ -35,9 +43,9 @@ TEST(EtcdYml, PlainTextIsLoopbackOnly) {
 
 TEST(EtcdYml, ListensOnHostPortIfFree) {
   EtcdInputs in = etcd_inputs();
-  in.host_client_port = in.client_port;
+  in.settings.host_ports.etcd_client = in.settings.ports.etcd_client;
   EXPECT_EQ(client_listeners(in), "http://127.0.0.1:2379,https://172.17.0.2:2379");
-  in.host_client_port = in.peer_port;
+  in.settings.host_ports.etcd_client = in.settings.ports.etcd_peer;
   EXPECT_EQ(client_listeners(in), "http://127.0.0.1:2379,https://172.17.0.2:2379");
 }
 
@@ -51,7 +59,7 @@ TEST(EtcdYml, ClientsNeedCertificate) {
 
 TEST(EtcdYml, StateIsExistingUnlessBootstrap) {
   EtcdInputs in = etcd_inputs();
-  in.new_cluster = false;
+  in.run.new_cluster = false;
   EXPECT_EQ(YAML::Load(etcd_yml(in))["initial-cluster-state"].as<std::string>(), "existing");
 }
 

@@ -19,14 +19,16 @@ ProxySlots slots(std::initializer_list<std::optional<ProxyServer>> first) {
 
 HaproxyInputs inputs() {
   HaproxyInputs in;
-  in.address = "203.0.113.7";
-  in.listen = "198.18.0.10";
   in.gateway = "198.18.0.1";
   in.trusted_networks = "10.0.0.0/8 198.18.0.0/15";
-  in.ca = "/tls/postgres-ca.crt";
-  in.certificate = "/tls/postgres.crt";
   in.slots = slots({kOne, {}, kTwo});
   return in;
+}
+
+std::string haproxy_cfg(const HaproxyInputs& in, const std::string& address = "203.0.113.7") {
+  daemon::Settings settings;
+  settings.etcd_tls_dir = "/tls";
+  return render::haproxy_cfg(settings, {"", "", address, "198.18.0.10"}, in);
 }
 
 TEST(Haproxy, EqualsGoldenFile) { expect_golden("render/haproxy.cfg", haproxy_cfg(inputs())); }
@@ -41,8 +43,8 @@ TEST(Haproxy, OnlyServersNeedNoRestart) {
   HaproxyInputs changed = inputs();
   changed.slots = slots({kThree});
   EXPECT_FALSE(needs_restart(haproxy_cfg(inputs()), haproxy_cfg(changed)));
-  changed.address = "203.0.113.8";  // a new address needs a new certificate
-  EXPECT_TRUE(needs_restart(haproxy_cfg(inputs()), haproxy_cfg(changed)));
+  // A new address needs a new certificate.
+  EXPECT_TRUE(needs_restart(haproxy_cfg(inputs()), haproxy_cfg(changed, "203.0.113.8")));
 }
 
 TEST(Haproxy, ServersKeepTheirSlots) {

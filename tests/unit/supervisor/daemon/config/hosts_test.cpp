@@ -8,7 +8,7 @@ namespace fluxpg::render {
 namespace {
 
 const std::string kOld = "127.0.0.1\tlocalhost\n::1 ip6-localhost\n\n# kept\n198.18.0.11 abc\n";
-const std::vector<HostEntry> kEntries{{"n-aa", "198.18.0.11"}, {"n-bb", "198.18.0.12"}};
+const std::vector<supervisor::Host> kEntries{{"n-aa", "198.18.0.11"}, {"n-bb", "198.18.0.12"}};
 
 TEST(Hosts, EqualsGoldenFile) { expect_golden("render/hosts", with_our_hosts(kOld, kEntries)); }
 

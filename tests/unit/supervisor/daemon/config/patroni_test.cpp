@@ -9,31 +9,39 @@
 namespace fluxpg::render {
 namespace {
 
-PatroniInputs patroni_inputs() {
-  PatroniInputs in;
-  in.app = "orders-db";
-  in.name = "node-198-18-0-11";
-  in.address = "198.18.0.11";
-  in.postgres_host = "node-198-18-0-11";
-  in.host_postgres_port = 31000;
-  in.host_patroni_port = 31001;
-  in.etcd_hosts = {{"n-aa", 31002}, {"n-bb", 31012}};
-  in.tls = {"/tls/ca.crt", "/tls/server.crt", "/tls/server.key", "/tls/client.crt", "/tls/client.key"};
-  in.postgres_ca = "/tls/postgres-ca.crt";
-  in.postgres_certificate = "/tls/postgres.crt";
-  in.postgres_key = "/tls/postgres.key";
-  in.superuser_password = "su'per: \"secret\" #1";
-  in.replication_password = "$rep\\lication%{x}";
+struct PatroniNode {
+  daemon::Settings settings;
+  daemon::Self self;
+  supervisor::RunPatroni run;
+};
+
+std::string patroni_yml(const PatroniNode& node) {
+  PatroniInputs in{node.settings, node.self, node.run, etcd_tls(node.settings)};
   in.postgresql_conf = "/etc/patroni/postgresql.conf";
-  in.parameters = {{"work_mem", "8MB"}};
+  return render::patroni_yml(in);
+}
+
+PatroniNode patroni_inputs() {
+  PatroniNode in;
+  in.settings.app = "orders-db";
+  in.settings.host_ports.postgres = 31000;
+  in.settings.host_ports.patroni = 31001;
+  in.settings.etcd_tls_dir = "/tls";
+  in.settings.superuser_password = "su'per: \"secret\" #1";
+  in.settings.replication_password = "$rep\\lication%{x}";
+  in.self.name = "node-198-18-0-11";
+  in.self.address = "198.18.0.11";
+  in.run.by_name = true;
+  in.run.etcd_hosts = {{"n-aa", 31002}, {"n-bb", 31012}};
+  in.run.parameters = {{"work_mem", "8MB"}};
   return in;
 }
 
 // Each of the two passwords must stay unchanged.
 void expect_survives(const std::string& password) {
-  PatroniInputs in = patroni_inputs();
-  in.superuser_password = password;
-  in.replication_password = "r" + password;
+  PatroniNode in = patroni_inputs();
+  in.settings.superuser_password = password;
+  in.settings.replication_password = "r" + password;
   const YAML::Node yml = YAML::Load(patroni_yml(in));
   const YAML::Node accounts = yml["postgresql"]["authentication"];
   EXPECT_EQ(accounts["superuser"]["password"].as<std::string>(), password);
@@ -45,9 +53,9 @@ void expect_survives(const std::string& password) {
 TEST(PatroniYml, EqualsGoldenFile) { expect_golden("render/patroni.yml", patroni_yml(patroni_inputs())); }
 
 TEST(PatroniYml, RouterMayLookUpPasswordsOnlyWithLocalReads) {
-  PatroniInputs in = patroni_inputs();
+  PatroniNode in = patroni_inputs();
   EXPECT_EQ(patroni_yml(in).find("fluxpg pgbouncer fluxpg_pool"), std::string::npos);
-  in.local_reads = true;
+  in.settings.local_reads = true;
   EXPECT_NE(patroni_yml(in).find("fluxpg pgbouncer fluxpg_pool"), std::string::npos);
 }
 
@@ -90,8 +98,8 @@ TEST(PatroniYml, AnyPrintablePasswordWorks) {
 }
 
 TEST(PatroniYml, NewClusterCanBeStrict) {
-  PatroniInputs in = patroni_inputs();
-  in.strict_commit = true;
+  PatroniNode in = patroni_inputs();
+  in.run.strict_commit = true;
   EXPECT_TRUE(YAML::Load(patroni_yml(in))["bootstrap"]["dcs"]["synchronous_mode_strict"].as<bool>());
 }
 

@@ -169,11 +169,11 @@ TEST(AnyText, SurvivesFromItsFileToPatroni) {
         {"POSTGRES_SUPERUSER_PASSWORD_FILE", scratch.write("p", text + "\n")}, {"POSTGRES_USER", text}, {"DATA_DIR", scratch / ""}};
     const Settings settings = load_typed(typed).value().settings;
     scratch.write("kept-secrets", kept_secrets_text({text, {}}));
-    render::PatroniInputs in;
-    in.superuser_password = settings.superuser_password;
-    in.replication_password = read_kept_secrets(settings).replication_password;
-    in.parameters = postgres_settings(scratch.write("s", "a.b = '" + quoted + "' #" + text)).value();
-    const YAML::Node file = YAML::Load(render::patroni_yml(in));
+    Settings in_use = settings;
+    in_use.replication_password = read_kept_secrets(settings).replication_password;
+    supervisor::RunPatroni run;
+    run.parameters = postgres_settings(scratch.write("s", "a.b = '" + quoted + "' #" + text)).value();
+    const YAML::Node file = YAML::Load(render::patroni_yml({in_use, Self{}, run}));
     ASSERT_EQ(settings.user, text);
     for (const char* role : {"superuser", "replication"}) ASSERT_EQ(file["postgresql"]["authentication"][role]["password"].Scalar(), text);
     ASSERT_EQ(file["bootstrap"]["dcs"]["postgresql"]["parameters"]["a.b"].Scalar(), text);
