@@ -1,10 +1,14 @@
 #include "supervisor/daemon/performers/etcd/etcd_process.hpp"
 
-#include <array>
+#include <unistd.h>
+
 #include <cctype>
-#include <ctime>
+#include <chrono>
+#include <filesystem>
+#include <format>
 
 #include "supervisor/daemon/config/render/etcd.hpp"
+#include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/volume/damaged_files.hpp"
 
@@ -28,14 +32,14 @@ bool has_ended(const Expected<Programs, RpcError>& programs, const std::string& 
                                       found->second.state == Process::State::kExited);
 }
 
+constexpr Duration kSnapshotTakes = seconds(15);
+constexpr Duration kRestoreTakes = seconds(60);
+constexpr Duration kSmallTakes = seconds(30);
+
 }  // namespace
 
 std::string aside_name(const std::string& data_dir, WallPoint now, const std::string& why) {
-  const std::time_t at = unix_ms(now) / 1000;
-  std::tm parts{};
-  ::gmtime_r(&at, &parts);
-  std::array<char, 32> date{};
-  std::strftime(date.data(), date.size(), "%Y%m%dT%H%M%SZ", &parts);
+  const std::chrono::sys_seconds at(seconds(unix_ms(now) / 1000));
   std::string slug;
   for (const char c : why) {
     if (slug.size() >= kMaxSlug)
@@ -48,7 +52,8 @@ std::string aside_name(const std::string& data_dir, WallPoint now, const std::st
   }
   while (!slug.empty() && slug.back() == '-')
     slug.pop_back();
-  return data_dir + ".set-aside-" + date.data() + (slug.empty() ? "" : "-" + slug);
+  return std::format("{}.set-aside-{:%Y%m%dT%H%M%SZ}{}", data_dir, at,
+                     slug.empty() ? "" : "-" + slug);
 }
 
 // The agent repeats its order while it waits. Of two steps of the same
@@ -116,8 +121,7 @@ void EtcdProcess::begin(const supervisor::ArchiveEtcdData& aside) {
                });
 }
 
-void EtcdProcess::when_stopped(const std::string& program, TimePoint give_up,
-                               const EtcdRestore::OnDone& then) {
+void EtcdProcess::when_stopped(const std::string& program, TimePoint give_up, const OnDone& then) {
   control_.programs([this, program, give_up, then](const Expected<Programs, RpcError>& programs) {
     if (has_ended(programs, program))
       return then({});
@@ -128,7 +132,7 @@ void EtcdProcess::when_stopped(const std::string& program, TimePoint give_up,
   });
 }
 
-void EtcdProcess::stop_and_wait(const EtcdRestore::OnDone& then) {
+void EtcdProcess::stop_and_wait(const OnDone& then) {
   control_.stop(kEtcdProgram, [this, then](Expected<bool, RpcError> stopped) {
     if (!stopped && stopped.error().fault != kNotRunning)
       return then(unexpected("etcd cannot be stopped: " + stopped.error().message));
@@ -157,27 +161,6 @@ void EtcdProcess::begin(const supervisor::SetMembershipAside&) {
   });
 }
 
-void EtcdProcess::begin(const supervisor::RestoreEtcd& order) {
-  // A Patroni that is still stopping could win an election by the restored keys, before they are
-  // corrected.
-  const auto stop = [this](const EtcdRestore::OnDone& then) {
-    if (!context_.settings.patroni_manage)
-      return stop_and_wait(then);
-    control_.stop(kPatroniProgram, [this, then](const auto&) {
-      when_stopped(kPatroniProgram, context_.now().boot + kPatroniEndsWithin,
-                   [this, then](const Done& ended) {
-                     if (!ended)
-                       return then(ended);
-                     stop_and_wait(then);
-                   });
-    });
-  };
-  restore_.run(order, stop, [this, token = order.run.token](const Done& done) {
-    context_.feed(supervisor::EtcdRestored{token, done ? "" : done.error()});
-    finish();
-  });
-}
-
 void EtcdProcess::rename(const std::string& why) {
   const std::string from = context_.settings.etcd_data_dir;
   if (!is_there(from))
@@ -191,6 +174,146 @@ void EtcdProcess::rename(const std::string& why) {
   if (!renamed)
     return fail(renamed.error());
   context_.log.write(Level::kWarning, "etcd's data was moved aside to " + to + ": " + why);
+  finish();
+}
+
+// Creates a new cluster from this node's data: takes a snapshot, restores it, and swaps the
+// directories.
+//
+// All file names contain the token, so that a restarted daemon sees how far an earlier attempt
+// came. The data directory is replaced only after the restored one is complete. If old data was
+// moved aside with this token, the swap is done.
+void EtcdProcess::begin(const supervisor::RestoreEtcd& order) {
+  restore_ = order;
+  if (is_there(ready()) || is_swapped())
+    return swap();
+  if (!is_there(data()))
+    return end_restore(unexpected("there is no etcd data in " + data() + "."));
+  snapshot();
+}
+
+// A Patroni that is still stopping could win an election by the restored keys, before they are
+// corrected.
+void EtcdProcess::stop_for_restore(const std::function<void()>& then) {
+  const auto go_on = [this, then](const Done& stopped) {
+    if (!stopped)
+      return end_restore(stopped);
+    then();
+  };
+  if (!context_.settings.patroni_manage)
+    return stop_and_wait(go_on);
+  control_.stop(kPatroniProgram, [this, go_on](const auto&) {
+    when_stopped(kPatroniProgram, context_.now().boot + kPatroniEndsWithin,
+                 [this, go_on](const Done& ended) {
+                   if (!ended)
+                     return end_restore(ended);
+                   stop_and_wait(go_on);
+                 });
+  });
+}
+
+// Uses `etcdctl snapshot save` if etcd works. Without a majority, a restarted etcd accepts
+// connections but never answers. Then its database file is copied after etcd has stopped, as etcd's
+// documentation describes. Such a copy has no checksum.
+void EtcdProcess::snapshot() {
+  const Settings& s = context_.settings;
+  const std::string endpoint =
+      "--endpoints=http://" + s.etcd_local_address + ":" + std::to_string(s.ports.etcd_client);
+  if (is_there(snapshot_file()))
+    return restore(true);  // from an earlier attempt
+  const std::vector<std::string> save{"etcdctl",  endpoint, "--command-timeout=10s",
+                                      "snapshot", "save",   snapshot_file()};
+  run_child(context_, {save, kSnapshotTakes, {}, output()}, [this](const Done& saved) {
+    if (saved)
+      return restore(true);
+    context_.log.write(Level::kWarning, "etcd returned no snapshot (" + saved.error() +
+                                            "), so its database is copied after it has stopped.");
+    copy_stopped();
+  });
+}
+
+void EtcdProcess::copy_stopped() {
+  stop_for_restore([this] {
+    child({"cp", "--", data() + "/member/snap/db", snapshot_file() + ".copy"}, kRestoreTakes,
+          [this] { restore(false); });
+  });
+}
+
+void EtcdProcess::restore(bool hash_check) {
+  const supervisor::RunEtcd& run = restore_.run;
+  const std::string made = ready() + "." + std::to_string(unix_ms(context_.now().wall));
+  std::vector<std::string> command = {"etcdctl",
+                                      "snapshot",
+                                      "restore",
+                                      snapshot_file() + (hash_check ? "" : ".copy"),
+                                      "--name=" + run.name,
+                                      "--initial-cluster=" + run.name + "=" + run.peer_url,
+                                      "--initial-cluster-token=" + run.token,
+                                      "--initial-advertise-peer-urls=" + run.peer_url,
+                                      "--data-dir=" + made};
+  if (!hash_check)
+    command.emplace_back("--skip-hash-check");
+  child(command, kRestoreTakes, [this, made] { give_to_etcd(made); });
+}
+
+void EtcdProcess::give_to_etcd(const std::string& made) {
+  const std::string& user = context_.settings.etcd_user;
+  const auto complete = [this, made] {
+    if (const Done renamed = rename_durably(made, ready()); !renamed)
+      return end_restore(renamed);
+    swap();
+  };
+  if (::geteuid() != 0 || !user_named(user))
+    return complete();
+  child({"chown", "-R", user + ":", made}, kSmallTakes, complete);
+}
+
+bool EtcdProcess::is_swapped() const {
+  const std::filesystem::path path(data());
+  const std::string prefix = path.filename().string() + ".set-aside-";
+  bool found = false;
+  each_entry(path.parent_path(), [&](const std::filesystem::path& entry) {
+    const std::string name = entry.filename();
+    found = found || (name.starts_with(prefix) && name.ends_with(aside_mark()));
+  });
+  return found;
+}
+
+void EtcdProcess::swap() {
+  stop_for_restore([this] {
+    if (is_there(data()) && !is_swapped()) {
+      const std::string to = aside_name(data(), context_.now().wall, aside_mark());
+      if (const Done renamed = rename_durably(data(), to); !renamed)
+        return end_restore(renamed);
+      context_.log.write(Level::kWarning, "etcd's data was moved aside to " + to +
+                                              ", because this node recovers the cluster.");
+    }
+    if (is_there(ready())) {
+      if (const Done renamed = rename_durably(ready(), data()); !renamed)
+        return end_restore(renamed);
+    }
+    if (!is_there(data()))
+      return end_restore(unexpected(std::string("the restored data is missing.")));
+    context_.log.write(Level::kWarning,
+                       "etcd's snapshot was restored as a new cluster. The snapshot stays in " +
+                           context_.settings.data_dir + ".");
+    end_restore({});
+  });
+}
+
+void EtcdProcess::child(const std::vector<std::string>& command, Duration deadline,
+                        std::function<void()> then) {
+  run_child(
+      context_, {command, deadline, {}, output()},
+      [this, then = std::move(then)](const Done& done) {
+        if (!done)
+          return end_restore(unexpected(done.error() + " Its output is in " + output() + "."));
+        then();
+      });
+}
+
+void EtcdProcess::end_restore(const Done& done) {
+  context_.feed(supervisor::EtcdRestored{restore_.run.token, done ? "" : done.error()});
   finish();
 }
 
