@@ -2,7 +2,7 @@
 
 #include "base/base64.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
-#include "supervisor/daemon/performers/variables/role_statements.hpp"
+#include "supervisor/daemon/performers/variables/roles.hpp"
 #include "supervisor/daemon/performers/variables/scram.hpp"
 #include "supervisor/daemon/performers/variables/secret_keeper.hpp"
 

@@ -22,11 +22,6 @@ END $$;)";
 
 }  // namespace
 
-PoolRole::PoolRole(const Context& context)
-    : context_(context),
-      session_(context),
-      trouble_(context.log, "The pools can look up passwords again.") {}
-
 void PoolRole::handle(const supervisor::KeepPoolRole& order) {
   wanted_ = order.version;
   if (wanted_.empty()) {

@@ -9,7 +9,7 @@ namespace fluxpg::daemon {
 
 class PoolRole {
  public:
-  explicit PoolRole(const Context& context);
+  explicit PoolRole(const Context& context) : context_(context) {}
 
   void handle(const supervisor::KeepPoolRole& order);
   // Call it once a second.
@@ -18,8 +18,8 @@ class PoolRole {
 
  private:
   const Context& context_;
-  SqlSession session_;
-  Trouble trouble_;
+  SqlSession session_{context_};
+  Trouble trouble_{context_.log, "The pools can look up passwords again."};
   std::string wanted_;  // see KeepPoolRole
   std::string done_;
 };

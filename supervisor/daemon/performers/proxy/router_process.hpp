@@ -1,12 +1,43 @@
 // Runs the router of local reads, and tells it who the primary is.
 #pragma once
 
+#include <deque>
+
+#include "supervisor/core/interface/placement.hpp"
 #include "supervisor/daemon/clients/process_control.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
-#include "supervisor/daemon/performers/proxy/router_counts.hpp"
 
 namespace fluxpg::daemon {
+
+// Turns the answers of the router's console into totals and the last minute's shares.
+class RouterCounts {
+ public:
+  // `answer` is "LOCAL_READS PRIMARY_READS LOCAL_TRIPS PRIMARY_TRIPS OLDEST_LOCAL_TRANSACTION_MS
+  // why no lease". nullopt: it is malformed.
+  std::optional<supervisor::LocalReads> take(TimePoint now, const std::string& answer);
+  // What holds while the router is down: the last totals, but no share and no open transaction.
+  supervisor::LocalReads without_router() const;
+
+ private:
+  struct ByServer {
+    std::uint64_t local = 0;
+    std::uint64_t primary = 0;
+
+    bool follows(const ByServer& earlier) const {
+      return local >= earlier.local && primary >= earlier.primary;
+    }
+    std::optional<double> share_since(const ByServer& earlier) const;
+  };
+  struct Sample {
+    TimePoint at;
+    ByServer reads;
+    ByServer trips;
+  };
+  Sample newest() const { return last_minute_.empty() ? Sample{} : last_minute_.back(); }
+
+  std::deque<Sample> last_minute_;
+};
 
 class RouterProcess {
  public:

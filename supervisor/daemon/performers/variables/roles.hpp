@@ -2,10 +2,29 @@
 // reading sees each earlier change.
 #pragma once
 
+#include <string>
+#include <vector>
+
+#include "supervisor/core/interface/variables.hpp"
 #include "supervisor/daemon/clients/sql_session.hpp"
-#include "supervisor/daemon/performers/variables/role_statements.hpp"
+#include "supervisor/daemon/config/config.hpp"
 
 namespace fluxpg::daemon::variables {
+
+struct Account {
+  std::string variable;
+  std::string password;
+  std::vector<std::string> roles;
+  std::string record;
+};
+// That of replication is first.
+std::vector<Account> accounts_of(const Settings& settings);
+// False if PostgreSQL may have stored a normalised form, with which we cannot compare.
+bool is_comparable(const std::string& password);
+const std::string& password_of(supervisor::ReplicationPassword which, const Settings& settings);
+
+// One transaction. It has verifiers instead of the password.
+std::string password_statements(const Account& account, const supervisor::SetPassword& order);
 
 class Roles {
  public:

@@ -7,7 +7,7 @@
 #include "supervisor/core/postgres/variables/secret_change.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
-#include "supervisor/daemon/performers/variables/role_statements.hpp"
+#include "supervisor/daemon/performers/variables/roles.hpp"
 #include "supervisor/daemon/performers/variables/scram.hpp"
 #include "supervisor/daemon/performers/variables/secret_keeper.hpp"
 #include "supervisor/daemon/probes/database/settings_watch.hpp"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/performers/proxy/router_counts.hpp"
+#include "supervisor/daemon/performers/proxy/router_process.hpp"
 #include "supervisor/daemon/probes/network/traffic.hpp"
 
 namespace fluxpg::daemon {
