@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "supervisor/core/view/cluster_view.hpp"
-#include "supervisor/daemon/clients/process_control.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/probes/server/own_server.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "supervisor/core/interface/status.hpp"
-#include "supervisor/daemon/clients/process_control.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/context.hpp"
 
 namespace fluxpg::daemon {

@@ -7,7 +7,7 @@
 #include <string>
 #include <variant>
 
-#include "supervisor/daemon/clients/process_control.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 

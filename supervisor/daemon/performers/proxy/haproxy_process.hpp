@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "supervisor/daemon/clients/haproxy_socket.hpp"
-#include "supervisor/daemon/clients/process_control.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/config/render/haproxy.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/node_files.hpp"

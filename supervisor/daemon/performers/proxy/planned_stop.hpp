@@ -2,8 +2,8 @@
 #pragma once
 
 #include "base/descriptor.hpp"
-#include "supervisor/daemon/clients/process_control.hpp"
 #include "supervisor/daemon/clients/sql_session.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 
 namespace fluxpg::daemon {
 

@@ -2,8 +2,8 @@
 // primary that stops.
 #pragma once
 
-#include "supervisor/daemon/clients/process_control.hpp"
 #include "supervisor/daemon/clients/sql_session.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/performers/proxy/pool_files.hpp"
 

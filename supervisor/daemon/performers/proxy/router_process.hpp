@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "supervisor/core/interface/placement.hpp"
-#include "supervisor/daemon/clients/process_control.hpp"
+#include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 

@@ -1,6 +1,6 @@
-#include <gtest/gtest.h>
+#include "supervisor/daemon/clients/supervisord.hpp"
 
-#include "supervisor/daemon/clients/supervisord_xml.hpp"
+#include <gtest/gtest.h>
 
 namespace fluxpg::daemon {
 namespace {
