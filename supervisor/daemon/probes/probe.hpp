@@ -1,8 +1,6 @@
 // A probe measures something, and tells the agent. It decides nothing, and changes nothing.
 #pragma once
 
-#include <memory>
-
 #include "supervisor/core/view/cluster_view.hpp"
 #include "supervisor/daemon/clients/supervisord.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
@@ -30,18 +28,5 @@ struct ProbeContext {
     context.feed(supervisor::PartMeasured{std::move(part)});
   }
 };
-
-class Probe {
- public:
-  virtual ~Probe() = default;
-  // Called once a second.
-  virtual void look() = 0;
-};
-
-// The probes that the agent never asks for anything. The first line of each one's source says what
-// it measures. They run only on a node with a database.
-using MakeProbe = std::unique_ptr<Probe>(const ProbeContext&);
-MakeProbe probe_backups, probe_connections, probe_creation, probe_import, probe_slots,
-    probe_warnings;
 
 }  // namespace fluxpg::daemon

@@ -12,10 +12,6 @@ Probes::Probes(const Context& context, ProcessControl& control, const Self& self
     return;
   check_postgres_settings(context);
   server_.when_sampled([this] { examiner_.take_sample(); });
-  for (MakeProbe* make : {probe_backups, probe_creation, probe_import, probe_slots, probe_warnings})
-    others_.push_back(make(around_));
-  if (has_pool(context.settings))
-    others_.push_back(probe_connections(around_));
 }
 
 void Probes::look() {
@@ -28,8 +24,11 @@ void Probes::look() {
   diagnosis_.look();
   setup_.look();
   traffic_.look();
-  for (const auto& probe : others_)
-    probe->look();
+  tools_.look();
+  slots_.look();
+  warnings_.look();
+  if (has_pool_)
+    connections_.look();
 }
 
 void Probes::describe(supervisor::NodeStatus& status) const {

@@ -4,14 +4,16 @@
 #include <set>
 
 #include "supervisor/daemon/clients/patroni_client.hpp"
-#include "supervisor/daemon/probes/database/copy_looks.hpp"
 #include "supervisor/daemon/probes/database/settings_watch.hpp"
 #include "supervisor/daemon/probes/database/setup_watch.hpp"
+#include "supervisor/daemon/probes/database/slots.hpp"
+#include "supervisor/daemon/probes/database/tools.hpp"
+#include "supervisor/daemon/probes/database/warnings.hpp"
 #include "supervisor/daemon/probes/diagnosis/diagnosis.hpp"
-#include "supervisor/daemon/probes/diagnosis/replica_check.hpp"
 #include "supervisor/daemon/probes/disk/disk_probe.hpp"
 #include "supervisor/daemon/probes/disk/page_checker.hpp"
 #include "supervisor/daemon/probes/network/remote_ports.hpp"
+#include "supervisor/daemon/probes/network/tcp_connections.hpp"
 #include "supervisor/daemon/probes/network/traffic.hpp"
 #include "supervisor/daemon/probes/processes.hpp"
 #include "supervisor/daemon/probes/server/examiner.hpp"
@@ -37,11 +39,9 @@ class Probes {
   void answer(const supervisor::AskPostgres& ask) { patroni_.handle(ask); }
   void answer(const supervisor::AskOpinion& ask);
   void answer(const supervisor::WatchServer& watch) { server_.watch(watch.closely); }
-  void answer(const supervisor::CompareWal&) { replica_.compare(); }
-  void answer(const supervisor::ReadCopy&) { read_copy(around_.context); }
-  void answer(const supervisor::LookAtRepository& look) {
-    look_at_repository(around_.context, look);
-  }
+  void answer(const supervisor::CompareWal&) { tools_.compare_wal(); }
+  void answer(const supervisor::ReadCopy&) { tools_.read_copy(); }
+  void answer(const supervisor::LookAtRepository& look) { tools_.look_at_repository(look); }
   void answer(const supervisor::ReadSetupFiles&) { setup_.read_files(); }
   void answer(const supervisor::ReadSettings& read) { settings_.read(read); }
   void answer(const supervisor::MeasureWalHolders&) { disk_.measure_wal_holders(); }
@@ -60,11 +60,14 @@ class Probes {
   Examiner examiner_{around_};
   PageChecker pages_{around_};
   Diagnosis diagnosis_{around_};
-  ReplicaCheck replica_{around_.context};
   SetupWatch setup_{around_};
   variables::SettingsWatch settings_{around_.context};
   TrafficProbe traffic_{around_};
-  std::vector<std::unique_ptr<Probe>> others_;
+  ToolProbes tools_{around_};
+  SlotsProbe slots_{around_};
+  WarningsProbe warnings_{around_};
+  bool has_pool_ = has_pool(around_.context.settings);
+  ConnectionWatch connections_{around_.context};
   std::set<NodeId> asked_for_opinion_;
 };
 

@@ -1,5 +1,4 @@
-// Lists the logical replication slots of a primary, or a standby's copies of them.
-#include "supervisor/daemon/probes/probe.hpp"
+#include "supervisor/daemon/probes/database/slots.hpp"
 
 namespace fluxpg::daemon {
 
@@ -15,39 +14,24 @@ FROM current_setting('wal_level') wal_level LEFT JOIN pg_replication_slots
   ON slot_type = 'logical' AND NOT temporary AND slot_name !~ '^pg_\d+_sync_' AND (synced OR NOT pg_is_in_recovery())
 ORDER BY slot_name LIMIT 100)";
 
-class SlotsProbe final : public Probe {
- public:
-  explicit SlotsProbe(const ProbeContext& around) : around_(around), session_(around.context) {}
-
-  void look() override {
-    const bool runs = around_.own_role() != supervisor::PostgresRole::kUnknown;
-    if (runs && !session_.busy() && around_.context.now().boot >= asks_at_)
-      session_.run({kSlotsQuery},
-                   [this](const SqlResult& rows) { take(rows.value_or(SqlRows{})); });
-  }
-
- private:
-  void take(const SqlRows& rows) {
-    supervisor::SlotsReport report;
-    for (const auto& row : rows) {
-      if (row.at(0) != "logical")
-        asks_at_ = around_.context.now().boot + kAskForWalLevelEvery;
-      if (!row.at(1).empty())
-        report.slots.push_back(
-            {row.at(1), row.at(2) == "t", row.at(3) == "t", row.at(4) == "t", row.at(5) == "t"});
-    }
-    around_.report(report.slots.empty() ? std::nullopt : std::optional(report));
-  }
-
-  const ProbeContext& around_;
-  SqlSession session_;
-  TimePoint asks_at_{};
-};
-
 }  // namespace
 
-std::unique_ptr<Probe> probe_slots(const ProbeContext& around) {
-  return std::make_unique<SlotsProbe>(around);
+void SlotsProbe::look() {
+  const bool runs = around_.own_role() != supervisor::PostgresRole::kUnknown;
+  if (runs && !session_.busy() && around_.context.now().boot >= asks_at_)
+    session_.run({kSlotsQuery}, [this](const SqlResult& rows) { take(rows.value_or(SqlRows{})); });
+}
+
+void SlotsProbe::take(const SqlRows& rows) {
+  supervisor::SlotsReport report;
+  for (const auto& row : rows) {
+    if (row.at(0) != "logical")
+      asks_at_ = around_.context.now().boot + kAskForWalLevelEvery;
+    if (!row.at(1).empty())
+      report.slots.push_back(
+          {row.at(1), row.at(2) == "t", row.at(3) == "t", row.at(4) == "t", row.at(5) == "t"});
+  }
+  around_.report(report.slots.empty() ? std::nullopt : std::optional(report));
 }
 
 }  // namespace fluxpg::daemon

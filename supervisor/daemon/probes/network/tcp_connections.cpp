@@ -99,4 +99,17 @@ Expected<std::vector<TcpConnection>, std::string> tcp_connections() {
   return all;
 }
 
+void ConnectionWatch::look() {
+  ++looks_;
+  if (looks_ % 2 != 0)
+    return;  // the kernel goes through the connections of the whole host
+  auto connections = tcp_connections();
+  blind_.set(connections ? ""
+                         : "A dead connection can block its client and keep its locks for 15 "
+                           "minutes, because the kernel does not list the connections: " +
+                               connections.error() + ". Load its module tcp_diag.");
+  if (connections)
+    context_.feed(supervisor::ConnectionsSeen{std::move(*connections)});
+}
+
 }  // namespace fluxpg::daemon
