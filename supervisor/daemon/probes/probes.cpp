@@ -1,7 +1,5 @@
 #include "supervisor/daemon/probes/probes.hpp"
 
-#include "supervisor/daemon/probes/database/settings_check.hpp"
-
 namespace fluxpg::daemon {
 
 Probes::Probes(const Context& context, ProcessControl& control, const Self& self,
@@ -10,7 +8,7 @@ Probes::Probes(const Context& context, ProcessControl& control, const Self& self
   processes_.start();
   if (!context.settings.patroni_manage)
     return;
-  check_postgres_settings(context);
+  variables::check_postgres_settings(context);
   server_.when_sampled([this] { examiner_.take_sample(); });
 }
 

@@ -111,7 +111,7 @@ JOB = "DO 'BEGIN FOR step IN 1..8 LOOP PERFORM pg_sleep(1); COMMIT; END LOOP; EN
 
 
 def test_server_tells_what_a_move_would_destroy(make_cluster):
-    source = (ROOT / "supervisor/daemon/probes/network/traffic_queries.hpp").read_text()
+    source = (ROOT / "supervisor/daemon/probes/network/traffic.cpp").read_text()
     query = "".join(re.findall(r'R"\((.*?)\)"', source, re.DOTALL))
     node = make_cluster(1, env={"POSTGRES_SETTINGS": "wal_level=logical"}).wait_healthy()
 

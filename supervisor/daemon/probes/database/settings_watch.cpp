@@ -7,7 +7,10 @@
 
 #include "base/text.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
+#include "supervisor/daemon/clients/database_setup.hpp"
 #include "supervisor/daemon/clients/patroni_client.hpp"
+#include "supervisor/daemon/os/child.hpp"
+#include "supervisor/daemon/os/volume/majors.hpp"
 
 namespace fluxpg::daemon::variables {
 
@@ -32,7 +35,32 @@ bool is_raised_limit(const std::string& name, const SqlRows& in_files) {
          std::ranges::any_of(in_files, is_ample);
 }
 
+constexpr Duration kCheckTakes = minutes(2);
+
 }  // namespace
+
+void check_postgres_settings(const Context& context) {
+  const auto end = [&context](const std::string& error) {
+    context.feed(supervisor::PostgresSettingsChecked{error});
+  };
+  const Settings& s = context.settings;
+  const auto wanted = postgres_settings(s.postgres_settings);
+  if (!wanted)
+    return end(wanted.error());
+  if (wanted->empty())
+    return end("");
+  std::vector<std::string> command =
+      as_postgres(s, {s.postgres_check_program, running_programs(s)});
+  for (const auto& [name, value] : *wanted)
+    command.push_back(name + "=" + value);
+  const Child check{command, kCheckTakes, {"LANG=C.UTF-8"}};
+  ask_child(context, check, [end](const Done& done, const std::string& output) {
+    if (done)
+      return end("");
+    const std::string error = error_in(output);
+    end(error.empty() ? done.error() : error);
+  });
+}
 
 std::set<std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files) {
   std::set<std::string> result;

@@ -1,13 +1,20 @@
-// Finds out which settings of POSTGRES_SETTINGS are overridden, and which wait for a restart.
+// Finds out whether the settings of POSTGRES_SETTINGS work, which are overridden, and which wait
+// for a restart.
 #pragma once
 
 #include <set>
+#include <string>
 
 #include "supervisor/daemon/clients/sql_session.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/background_task.hpp"
+#include "supervisor/daemon/os/context.hpp"
 
 namespace fluxpg::daemon::variables {
+
+// Tests them with a temporary PostgreSQL before their use. The result arrives as
+// PostgresSettingsChecked.
+void check_postgres_settings(const Context& context);
 
 // The wanted settings that PostgreSQL's files do not end with. A row has a name and its value.
 std::set<std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files);

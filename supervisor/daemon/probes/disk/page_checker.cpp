@@ -35,18 +35,38 @@ std::string progress_file(const Settings& settings) {
 
 }  // namespace
 
-PageChecker::PageChecker(const ProbeContext& around)
-    : around_(around),
-      reading_(around.context.timers),
-      rereading_(around.context.timers),
-      saving_(around.context.timers),
-      session_(around.context) {}
+void PageWalk::step(const std::string& data_dir, std::uint64_t bytes) {
+  found.clear();
+  if (!files) {
+    auto listed = page_files(data_dir);
+    if (!listed)
+      return;
+    for (const PageFile& file : *listed)
+      total += file.bytes;
+    files = std::make_shared<const std::vector<PageFile>>(std::move(*listed));
+  }
+  auto file = std::ranges::lower_bound(*files, place.path, {}, &PageFile::path);
+  for (bytes = bytes / kPageSize * kPageSize; bytes > 0 && file != files->end();) {
+    if (place.path != file->path)
+      place = {file->path};
+    const PagesRead read = read_pages(data_dir, place, bytes);
+    if (read.failed)
+      return;
+    if (read.bad)
+      found.push_back(*read.bad);
+    place.offset += read.bytes;
+    if ((read.bad || read.bytes < bytes) && ++file != files->end())
+      place = {file->path};
+    bytes -= read.bytes;
+  }
+  ended = file == files->end();
+}
 
 // The file has the last failure that was searched for, and the place of the slow walk. With known
 // damage it has no failure, so that the next daemon searches again.
 void PageChecker::load() {
   loaded_ = true;
-  std::istringstream words(read_file(progress_file(around_.context.settings)).value_or("0"));
+  std::istringstream words(read_file(progress_file(context_.settings)).value_or("0"));
   words >> handled_failure_ >> slow_.place.offset >> slow_.place.path;
   slow_.place.offset -= slow_.place.offset % kPageSize;
   walked_at_ = now();
@@ -56,7 +76,7 @@ void PageChecker::load() {
 void PageChecker::save() {
   const std::string text = (suspects_.empty() ? handled_failure_ : "damaged") + " " +
                            std::to_string(slow_.place.offset) + " " + slow_.place.path + "\n";
-  const auto write = [file = progress_file(around_.context.settings), text] {
+  const auto write = [file = progress_file(context_.settings), text] {
     return write_atomically(file, text, 0600).has_value();
   };
   if (saving_.run(write, [](bool) {}))
@@ -110,7 +130,7 @@ void PageChecker::begin_search() {
 }
 
 void PageChecker::search() {
-  const auto step = [before = *search_, directory = around_.context.settings.postgres_data_dir] {
+  const auto step = [before = *search_, directory = context_.settings.postgres_data_dir] {
     yield_like_a_client();
     PageWalk walk = before;
     walk.step(directory, kFastStep);
@@ -136,13 +156,12 @@ void PageChecker::search() {
 
 void PageChecker::walk_slowly() {
   const double share = to_seconds(now() - std::exchange(walked_at_, now())) /
-                       to_seconds(around_.context.settings.check_pages_every);
+                       to_seconds(context_.settings.check_pages_every);
   credit_ = std::min<double>(credit_ + share * static_cast<double>(slow_.total), 16 * kFastStep);
   if (slow_.files && credit_ < kSlowStep)
     return;
   const auto bytes = static_cast<std::uint64_t>(credit_);
-  const auto step = [before = slow_, directory = around_.context.settings.postgres_data_dir,
-                     bytes] {
+  const auto step = [before = slow_, directory = context_.settings.postgres_data_dir, bytes] {
     PageWalk walk = before;
     walk.step(directory, bytes);
     return walk;
@@ -181,7 +200,7 @@ void PageChecker::read_again(std::uint64_t written_up_to) {
   std::vector<Place> places;
   for (const auto& [path, each] : suspects_)
     places.push_back(each.page.place);
-  const auto read = [places, directory = around_.context.settings.postgres_data_dir] {
+  const auto read = [places, directory = context_.settings.postgres_data_dir] {
     std::map<std::string, PagesRead> again;
     for (const Place& place : places) {
       PagesRead& result = again[place.path] = read_pages(directory, place, kPageSize);
@@ -218,14 +237,14 @@ void PageChecker::take_again(const std::string& path, const PagesRead& again,
       each.seen_at = around_.server.sample().replayed;
   } else if (written_up_to >= each.seen_at && !each.damaged) {
     each.damaged = true;
-    around_.context.log.write(Level::kWarning, "The file " + path + " has a damaged page at byte " +
-                                                   std::to_string(each.page.place.offset) + ".");
+    context_.log.write(Level::kWarning, "The file " + path + " has a damaged page at byte " +
+                                            std::to_string(each.page.place.offset) + ".");
     save_at_ = {};
   }
 }
 
 void PageChecker::look_up_table(const std::string& path) {
-  ask_about_file(around_.context, of_table_, path, kTableName, [this, path](const SqlResult& rows) {
+  ask_about_file(context_, of_table_, path, kTableName, [this, path](const SqlResult& rows) {
     const bool found = rows && !rows->empty();
     if (const auto each = suspects_.find(path); each != suspects_.end()) {
       each->second.table = found ? plain_text(rows->front().at(0), 200) : "the file " + path;
@@ -255,7 +274,7 @@ void PageChecker::tell_agent() const {
   seen.doubts = loaded_ && failure.size() > 1 &&
                 (failure != handled_failure_ || (seen.has_suspects && failure == failure_));
   seen.searched_for = searched_for_;
-  around_.context.feed(std::move(seen));
+  context_.feed(std::move(seen));
 }
 
 }  // namespace fluxpg::daemon

@@ -6,17 +6,31 @@
 #pragma once
 
 #include <map>
+#include <memory>
 
 #include "supervisor/daemon/clients/sql_session.hpp"
 #include "supervisor/daemon/os/background_task.hpp"
-#include "supervisor/daemon/probes/disk/page_walk.hpp"
+#include "supervisor/daemon/os/volume/page_files.hpp"
 #include "supervisor/daemon/probes/probe.hpp"
 
 namespace fluxpg::daemon {
 
+// One pass over all pages of a database, in steps. It is a value, so that each step can run in a
+// BackgroundTask.
+struct PageWalk {
+  Place place = {};  // of the next page; an empty path: the start
+  std::shared_ptr<const std::vector<PageFile>> files = {};  // as they were at the first step
+  std::uint64_t total = 0;                                  // their size
+  bool ended = false;
+  std::vector<BadPage> found = {};  // by the last step, at most one in each file
+
+  // Reads about so many bytes. After a failure it stays where it is.
+  void step(const std::string& data_dir, std::uint64_t bytes);
+};
+
 class PageChecker {
  public:
-  explicit PageChecker(const ProbeContext& around);
+  explicit PageChecker(const ProbeContext& around) : around_(around) {}
   // Call it once a second. The agent gets a PagesSeen.
   void look();
 
@@ -44,8 +58,11 @@ class PageChecker {
   void look_up_table(const std::string& path);
 
   const ProbeContext& around_;
-  BackgroundTask reading_, rereading_, saving_;
-  SqlSession session_;
+  const Context& context_ = around_.context;
+  BackgroundTask reading_{context_.timers};
+  BackgroundTask rereading_{context_.timers};
+  BackgroundTask saving_{context_.timers};
+  SqlSession session_{context_};
   std::optional<SqlSession> of_table_;
   PageWalk slow_;
   double credit_ = 0;  // bytes that the slow walk may read

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "supervisor/daemon/probes/disk/disk_usage.hpp"
-#include "supervisor/daemon/probes/disk/page_walk.hpp"
+#include "supervisor/daemon/probes/disk/page_checker.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::daemon {

@@ -1,9 +1,8 @@
-#include "supervisor/daemon/probes/database/settings_check.hpp"
-
 #include <gtest/gtest.h>
 
 #include "supervisor/daemon/os/memory.hpp"
 #include "supervisor/daemon/os/processors.hpp"
+#include "supervisor/daemon/probes/database/settings_watch.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::daemon {
