@@ -2,14 +2,13 @@
 
 #include <fcntl.h>
 #include <pwd.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <cstring>
-
-#include "base/descriptor.hpp"
 
 namespace fluxpg::daemon {
 
@@ -160,6 +159,19 @@ Done rename_durably(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0)
     return failed("renamed to " + to, from);
   return sync_name(to);
+}
+
+Expected<Descriptor, LockRefused> take_lock(const std::string& path) {
+  Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!file)
+    return unexpected(LockRefused{path + " cannot be opened: " + std::strerror(errno) + "."});
+  if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0)
+    return file;
+  if (errno == EWOULDBLOCK)
+    return unexpected(
+        LockRefused{"Another fluxpgd already runs on this data: it holds " + path + ".", true});
+  const std::string why = std::strerror(errno);
+  return unexpected(LockRefused{path + " cannot be locked: " + why + "."});
 }
 
 }  // namespace fluxpg::daemon

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 
 namespace fluxpg::daemon {
@@ -45,5 +46,14 @@ Done write_in_place(const std::string& path, std::string_view content);
 Done make_directories(const std::string& path, mode_t mode);
 // Renames `from`. `to` must not exist. The new name is on disk when this returns.
 Done rename_durably(const std::string& from, const std::string& to);
+
+struct LockRefused {
+  std::string sentence;
+  // True: another process has it; false: the file could not be opened or locked.
+  bool held = false;
+};
+// Allows only one daemon per data directory, because two with the same id would vote twice. The
+// lock lasts as long as the descriptor.
+Expected<Descriptor, LockRefused> take_lock(const std::string& path);
 
 }  // namespace fluxpg::daemon

@@ -2,8 +2,8 @@
 
 #include <fluxpg/contract.h>
 
+#include "supervisor/daemon/os/cgroup.hpp"
 #include "supervisor/daemon/os/child.hpp"
-#include "supervisor/daemon/os/processors.hpp"
 
 namespace fluxpg::daemon {
 

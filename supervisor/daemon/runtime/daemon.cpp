@@ -1,12 +1,15 @@
 #include "supervisor/daemon/runtime/daemon.hpp"
 
 #include <poll.h>
+#include <signal.h>
+#include <sys/signalfd.h>
 
 #include <algorithm>
+#include <ctime>
 
+#include "base/check.hpp"
 #include "base/version.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/os/clocks.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
 #include "supervisor/daemon/os/volume/damaged_files.hpp"
@@ -27,11 +30,38 @@ int poll_timeout(Duration wait) {
   return static_cast<int>(std::clamp<std::int64_t>(ms, 0, 60'000));
 }
 
+Duration read_clock(clockid_t clock) {
+  timespec t{};
+  ::clock_gettime(clock, &t);
+  return std::chrono::seconds(t.tv_sec) + Duration(t.tv_nsec);
+}
+
+Now read_clocks() {
+  return {TimePoint(read_clock(CLOCK_BOOTTIME)), SteadyPoint(read_clock(CLOCK_MONOTONIC)),
+          WallPoint(read_clock(CLOCK_REALTIME))};
+}
+
+// Delivers SIGTERM and SIGINT. Call it before the first thread, because threads inherit the signal
+// mask.
+Descriptor stop_signals() {
+  ::signal(SIGHUP, SIG_IGN);
+  ::signal(SIGPIPE, SIG_IGN);
+  sigset_t stop;
+  ::sigemptyset(&stop);
+  ::sigaddset(&stop, SIGTERM);
+  ::sigaddset(&stop, SIGINT);
+  CHECK(::pthread_sigmask(SIG_BLOCK, &stop, nullptr) == 0);
+  Descriptor signals(::signalfd(-1, &stop, SFD_NONBLOCK | SFD_CLOEXEC));
+  CHECK(signals.get() >= 0);
+  return signals;
+}
+
 }  // namespace
 
 Daemon::Daemon(const Settings& settings)
     : settings_(settings),
       log_(settings.log_level, settings.log_file, all_secrets(settings)),
+      signals_(stop_signals()),
       context_{settings_,   log_,
                http_,       timers_,
                read_clocks, [this](supervisor::Input input) {
@@ -94,7 +124,7 @@ std::optional<Daemon::Failure> Daemon::open() {
   const auto directory = make_directories(settings_.data_dir, 0700);
   if (!directory)
     return Failure{kExitBadConfiguration, directory.error()};
-  auto lock = Lock::take(settings_.data_dir + "/lock");
+  auto lock = take_lock(settings_.data_dir + "/lock");
   if (!lock && lock.error().held)
     return Failure{1, lock.error().sentence};
   if (!status_) {
@@ -130,7 +160,7 @@ std::optional<Daemon::Failure> Daemon::open() {
   if (!identity)
     return Failure{kExitBadConfiguration, identity.error()};
   identity_ = std::move(*identity);
-  lock_.emplace(std::move(*lock));
+  lock_ = std::move(*lock);
   return std::nullopt;
 }
 
@@ -208,7 +238,7 @@ void Daemon::wait() {
   signalled_ = asked_ = gossiped_ = false;
   if (!inbox_.empty() && node_)
     return;
-  std::vector<pollfd> fds = {{signals_.descriptor(), POLLIN, 0}};
+  std::vector<pollfd> fds = {{signals_.get(), POLLIN, 0}};
   for (const auto& w : http_.waits()) {
     fds.push_back(
         {w.fd, static_cast<short>((w.readable ? POLLIN : 0) | (w.writable ? POLLOUT : 0)), 0});
@@ -243,7 +273,8 @@ void Daemon::wait() {
 }
 
 void Daemon::work() {
-  for (int i = signalled_ ? signals_.take() : 0; i > 0; --i)
+  signalfd_siginfo received{};
+  while (signalled_ && ::read(signals_.get(), &received, sizeof(received)) > 0)
     stop_requested();
   http_.drive();
   const TimePoint now = read_clocks().boot;

@@ -5,13 +5,12 @@
 #include <optional>
 #include <string>
 
+#include "base/descriptor.hpp"
 #include "supervisor/daemon/clients/supervisord.hpp"
-#include "supervisor/daemon/os/lock.hpp"
 #include "supervisor/daemon/output/status/status_socket.hpp"
 #include "supervisor/daemon/runtime/address_finder.hpp"
 #include "supervisor/daemon/runtime/entry_finder.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
-#include "supervisor/daemon/runtime/signals.hpp"
 
 namespace fluxpg::daemon {
 
@@ -48,7 +47,7 @@ class Daemon {
 
   const Settings& settings_;
   Log log_;
-  Signals signals_;
+  Descriptor signals_;
   http::Client http_;
   Timers timers_;
   Inbox inbox_;
@@ -56,7 +55,7 @@ class Daemon {
   Supervisord supervisord_;
   AddressFinder address_;
   Trouble disk_;
-  std::optional<Lock> lock_;
+  Descriptor lock_;
   std::unique_ptr<Signing> identity_;
   supervisor::NodeState state_;
   std::string damage_;  // of the key or the state

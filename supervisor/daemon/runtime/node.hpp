@@ -21,7 +21,6 @@
 #include "supervisor/daemon/performers/performers.hpp"
 #include "supervisor/daemon/probes/probes.hpp"
 #include "supervisor/daemon/runtime/app_watch.hpp"
-#include "supervisor/daemon/runtime/downtime.hpp"
 #include "supervisor/daemon/runtime/flux_watch.hpp"
 #include "supervisor/daemon/runtime/inbox.hpp"
 #include "supervisor/daemon/runtime/list_watch.hpp"
@@ -91,6 +90,7 @@ class Node {
   void answer(gossip::Route route, const gossip::StatusLine& question);
   void take(const gossip::Bulletin& bulletin);
   void each_second();
+  void touch_later();
 
   void perform(const supervisor::Send& send);
   void perform(const supervisor::AskEtcd& ask);
@@ -113,7 +113,8 @@ class Node {
   std::string weak_secret_;  // one sentence with the advice; empty: no secret is weak
   std::string volume_flaw_;  // why the data would not outlast this container; empty: it would
   AppWatch app_watch_{context_};
-  Downtime downtime_{context_};
+  Duration downtime_;
+  BackgroundTask touching_{context_.timers};
   std::optional<supervisor::Agent> agent_;
   std::optional<Probes> probes_;
   std::optional<OutputContext> for_outputs_;

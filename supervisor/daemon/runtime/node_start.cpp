@@ -1,7 +1,9 @@
 // Puts a node together: its certificates, its gossip, the agent, and its source of nodes.
 #include <fluxpg/contract.h>
+#include <sys/stat.h>
 
 #include <filesystem>
+#include <fstream>
 #include <random>
 #include <set>
 
@@ -20,6 +22,8 @@ namespace fluxpg::daemon {
 
 namespace {
 
+constexpr Duration kTouchEvery = seconds(10);
+
 std::uint64_t random_seed() {
   std::random_device device;
   return (static_cast<std::uint64_t>(device()) << 32) | device();
@@ -36,6 +40,21 @@ net::Codec codec() {
                   std::string_view(*reasons->insert(wire::to_text(message.error())).first));
             return std::move(*message);
           }};
+}
+
+// A running node touches this file.
+std::string last_run_file(const Settings& settings) {
+  return settings.data_dir + "/last-run";
+}
+
+// Before this start. Without the file, or if the clock has gone back, that counts as a day.
+Duration downtime(const Context& context) {
+  constexpr Duration kUnknown = std::chrono::hours(24);
+  struct stat found {};
+  if (::stat(last_run_file(context.settings).c_str(), &found) != 0)
+    return kUnknown;
+  const Duration since = context.now().wall - wall_from_unix_ms(found.st_mtime * 1000);
+  return since < Duration{} ? kUnknown : since;
 }
 
 }  // namespace
@@ -62,7 +81,19 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
       parts_(std::move(parts)),
       self_{host_name(parts_.identity->id()),
             kept_name(context.settings, parts_.state, parts_.identity->id(), parts_.address),
-            parts_.address, parts_.listen} {}
+            parts_.address, parts_.listen},
+      downtime_(downtime(context)) {
+  touch_later();
+}
+
+// The first touch waits, too, so that the agent has saved its doubt by then.
+void Node::touch_later() {
+  context_.later(kTouchEvery, [this] {
+    const std::string file = last_run_file(context_.settings);
+    touching_.run([file] { return std::ofstream(file).good(); }, [](bool) {});
+    touch_later();
+  });
+}
 
 std::string Node::open_all() {
   const Now now = context_.now();
@@ -153,7 +184,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.setup = setup_steps(s);
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   config.on_flux_host = !s.flux_node_host_ip.empty();
-  config.was_down_for = downtime_.length();
+  config.was_down_for = downtime_;
   config.first_database = {.has_repository = std::filesystem::exists(FLUXPG_BACKUP_SETTINGS),
                            .restores = s.restores,
                            .expected_id = s.expected_system_id,

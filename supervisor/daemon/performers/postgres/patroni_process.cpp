@@ -3,9 +3,9 @@
 #include "supervisor/daemon/clients/database_setup.hpp"
 #include "supervisor/daemon/config/render/patroni.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/os/cgroup.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
-#include "supervisor/daemon/os/memory.hpp"
 #include "supervisor/daemon/os/volume/damaged_files.hpp"
 #include "supervisor/daemon/os/volume/majors.hpp"
 

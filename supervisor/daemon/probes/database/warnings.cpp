@@ -1,6 +1,6 @@
 #include "supervisor/daemon/probes/database/warnings.hpp"
 
-#include "supervisor/daemon/os/memory.hpp"
+#include "supervisor/daemon/os/cgroup.hpp"
 #include "supervisor/daemon/os/plain_text.hpp"
 
 namespace fluxpg::daemon {

@@ -6,8 +6,8 @@
 
 #include "supervisor/core/postgres/disk/room.hpp"
 #include "supervisor/daemon/clients/relation_session.hpp"
+#include "supervisor/daemon/os/cgroup.hpp"
 #include "supervisor/daemon/os/plain_text.hpp"
-#include "supervisor/daemon/os/processors.hpp"
 
 namespace fluxpg::daemon {
 

@@ -5,9 +5,9 @@
 
 #include <utility>
 
+#include "supervisor/daemon/os/cgroup.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
-#include "supervisor/daemon/os/processors.hpp"
 #include "supervisor/daemon/probes/diagnosis/symptom.hpp"
 #include "supervisor/daemon/probes/server/host_checks.hpp"
 

@@ -7,7 +7,6 @@
 #include "supervisor/daemon/clients/patroni_client.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
-#include "supervisor/daemon/os/lock.hpp"
 #include "supervisor/daemon/performers/etcd/etcd_process.hpp"
 #include "supervisor/daemon/performers/postgres/patroni_process.hpp"
 #include "supervisor/daemon/performers/proxy/haproxy_process.hpp"
@@ -277,15 +276,15 @@ TEST(ListenAddress, PrefersInterfaceAddress) {
 TEST(Lock, OnlyOneProcessHoldsIt) {
   const test::Scratch scratch;
   {
-    const auto first = Lock::take(scratch / "lock");
+    const auto first = take_lock(scratch / "lock");
     ASSERT_TRUE(first) << first.error().sentence;
-    const auto second = Lock::take(scratch / "lock");
+    const auto second = take_lock(scratch / "lock");
     ASSERT_FALSE(second);
     EXPECT_TRUE(second.error().held);
     EXPECT_EQ(second.error().sentence, "Another fluxpgd already runs on this data: it holds " + (scratch / "lock") + ".");
   }
-  EXPECT_TRUE(Lock::take(scratch / "lock"));
-  const auto nowhere = Lock::take(scratch / "none/lock");
+  EXPECT_TRUE(take_lock(scratch / "lock"));
+  const auto nowhere = take_lock(scratch / "none/lock");
   ASSERT_FALSE(nowhere);
   EXPECT_FALSE(nowhere.error().held) << nowhere.error().sentence;
 }

@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/os/memory.hpp"
-#include "supervisor/daemon/os/processors.hpp"
+#include "supervisor/daemon/os/cgroup.hpp"
 #include "supervisor/daemon/probes/database/settings_watch.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
