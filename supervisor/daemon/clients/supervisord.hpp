@@ -24,6 +24,12 @@ struct RpcError {
 
 using Programs = std::map<std::string, supervisor::Process>;
 
+// Its state is unknown if supervisord has not answered, or lacks the program.
+inline supervisor::Process process_of(const Expected<Programs, RpcError>& programs,
+                                      const std::string& name) {
+  return programs && programs->contains(name) ? programs->at(name) : supervisor::Process{};
+}
+
 constexpr const char* kEtcdProgram = "etcd";
 constexpr const char* kPatroniProgram = "patroni";
 constexpr const char* kHaproxyProgram = "haproxy";

@@ -23,11 +23,6 @@ constexpr Duration kRepeat = seconds(5);  // unchanged values are reported again
 constexpr Duration kPatroniDeadline = seconds(2);
 constexpr Duration kAsidePeriod = minutes(1);
 
-Process find(const Programs& programs, const char* name) {
-  const auto found = programs.find(name);
-  return found == programs.end() ? Process{} : found->second;
-}
-
 // True if etcd's current configuration lets it listen on this address.
 bool etcd_listens_on(const Settings& settings, const std::string& address) {
   const auto content = read_file(settings.etcd_config_file);
@@ -36,15 +31,6 @@ bool etcd_listens_on(const Settings& settings, const std::string& address) {
 }
 
 }  // namespace
-
-ProcessProbe::ProcessProbe(const Context& context, ProcessControl& control,
-                           const std::string& listen)
-    : context_(context),
-      control_(control),
-      listen_(listen),
-      trouble_(context.log, "supervisord answers again."),
-      aside_trouble_(context.log, "There are few old etcd directories now."),
-      version_trouble_(context.log, "PostgreSQL's data has the right version.") {}
 
 void ProcessProbe::start() {
   look_at_processes();
@@ -69,10 +55,8 @@ void ProcessProbe::processes_seen(const Expected<Programs, RpcError>& programs) 
   trouble_.set(programs ? ""
                         : "etcd and Patroni cannot be controlled: " + programs.error().message);
   HostStatus seen;
-  if (programs)
-    seen.etcd = find(*programs, kEtcdProgram);
-  if (programs)
-    seen.patroni = find(*programs, kPatroniProgram);
+  seen.etcd = process_of(programs, kEtcdProgram);
+  seen.patroni = process_of(programs, kPatroniProgram);
   const TimePoint now = context_.now().boot;
   if (is_settled(seen) && now - processes_told_ < kRepeat)
     return;
@@ -117,13 +101,11 @@ void ProcessProbe::look_aside() {
     return;
   aside_at_ = now + kAsidePeriod;
   const Aside aside = set_aside(context_.settings.etcd_data_dir);
-  aside_trouble_.set(
-      aside.directories < kAskAboutAside
-          ? ""
-          : std::to_string(aside.directories) + " directories with old etcd data are next to " +
-                context_.settings.etcd_data_dir + ", " + std::to_string(aside.bytes >> 20) +
-                " MiB. Check that you no longer need them, and delete them. From " +
-                std::to_string(kMostAside) + " on, fluxpg moves no more data aside.");
+  const std::string sentence = std::format(
+      "{} directories with old etcd data are next to {}, {} MiB. Check that you no longer need "
+      "them, and delete them. From {} on, fluxpg moves no more data aside.",
+      aside.directories, context_.settings.etcd_data_dir, aside.bytes >> 20, kMostAside);
+  aside_trouble_.set(aside.directories < kAskAboutAside ? "" : sentence);
 }
 
 void ProcessProbe::look_at_patroni() {

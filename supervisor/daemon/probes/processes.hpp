@@ -13,7 +13,8 @@ namespace fluxpg::daemon {
 class ProcessProbe {
  public:
   // `listen` is the address on which etcd should listen.
-  ProcessProbe(const Context& context, ProcessControl& control, const std::string& listen);
+  ProcessProbe(const Context& context, ProcessControl& control, const std::string& listen)
+      : context_(context), control_(control), listen_(listen) {}
   void start();
   void describe(supervisor::NodeStatus& status) const;
 
@@ -29,9 +30,9 @@ class ProcessProbe {
   const Context& context_;
   ProcessControl& control_;
   const std::string& listen_;
-  Trouble trouble_;
-  Trouble aside_trouble_;    // too many old directories
-  Trouble version_trouble_;  // another version of PostgreSQL wrote the data
+  Trouble trouble_{context_.log, "supervisord answers again."};
+  Trouble aside_trouble_{context_.log, "There are few old etcd directories now."};
+  Trouble version_trouble_{context_.log, "PostgreSQL's data has the right version."};
   TimePoint aside_at_{};
   bool patroni_runs_ = false;
   bool patroni_is_down_ = false;  // then no process writes to PostgreSQL's log

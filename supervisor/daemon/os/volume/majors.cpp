@@ -1,6 +1,7 @@
 #include "supervisor/daemon/os/volume/majors.hpp"
 
 #include <filesystem>
+#include <format>
 #include <set>
 
 #include "base/search.hpp"
@@ -68,10 +69,10 @@ std::string other_postgres_version(const Settings& s) {
   const std::string found = postgres_version(s.postgres_data_dir);
   if (found.empty() || contains(carried_majors(s), major_named(found)))
     return "";
-  return "PostgreSQL " + found + " wrote the data in " + s.postgres_data_dir + ", and " +
-         what_image_has(s) +
-         ". PostgreSQL is not started, and nothing is changed. Use an image with PostgreSQL " +
-         found + ".";
+  return std::format(
+      "PostgreSQL {0} wrote the data in {1}, and {2}. PostgreSQL is not started, and nothing is "
+      "changed. Use an image with PostgreSQL {0}.",
+      found, s.postgres_data_dir, what_image_has(s));
 }
 
 // An older version only gets a warning, because that variable may be left from another image, and

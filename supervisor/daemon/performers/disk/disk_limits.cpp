@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <format>
 
 #include "base/check.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
@@ -22,13 +23,10 @@ using supervisor::health::VacuumPauses;
 namespace {
 
 std::string settings_of(const VacuumPauses& pauses) {
-  const std::string limit = std::to_string(kVacuumCostLimit);
-  std::string out = "vacuum_cost_page_dirty = " + std::to_string(kVacuumCostOfChangedPage) + "\n";
-  out += "vacuum_cost_limit = " + limit + "\n";
-  out += "vacuum_cost_delay = " + std::to_string(pauses.manual.count()) + "us\n";
-  out += "autovacuum_vacuum_cost_limit = " + limit + "\n";
-  out += "autovacuum_vacuum_cost_delay = " + std::to_string(pauses.automatic.count()) + "us\n";
-  return out;
+  return std::format(
+      "vacuum_cost_page_dirty = {0}\nvacuum_cost_limit = {1}\nvacuum_cost_delay = {2}us\n"
+      "autovacuum_vacuum_cost_limit = {1}\nautovacuum_vacuum_cost_delay = {3}us\n",
+      kVacuumCostOfChangedPage, kVacuumCostLimit, pauses.manual.count(), pauses.automatic.count());
 }
 
 // Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A

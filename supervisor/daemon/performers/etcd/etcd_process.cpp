@@ -24,14 +24,6 @@ constexpr Duration kPatroniEndsWithin = seconds(80);  // supervisord kills it af
 constexpr Duration kCheckStoppedEvery = milliseconds(200);
 constexpr std::size_t kMaxSlug = 40;
 
-bool has_ended(const Expected<Programs, RpcError>& programs, const std::string& program) {
-  if (!programs)
-    return false;  // unknown is not the same as stopped
-  const auto found = programs->find(program);
-  return found != programs->end() && (found->second.state == Process::State::kStopped ||
-                                      found->second.state == Process::State::kExited);
-}
-
 constexpr Duration kSnapshotTakes = seconds(15);
 constexpr Duration kRestoreTakes = seconds(60);
 constexpr Duration kSmallTakes = seconds(30);
@@ -123,7 +115,8 @@ void EtcdProcess::begin(const supervisor::ArchiveEtcdData& aside) {
 
 void EtcdProcess::when_stopped(const std::string& program, TimePoint give_up, const OnDone& then) {
   control_.programs([this, program, give_up, then](const Expected<Programs, RpcError>& programs) {
-    if (has_ended(programs, program))
+    const Process::State state = process_of(programs, program).state;
+    if (state == Process::State::kStopped || state == Process::State::kExited)
       return then({});
     if (context_.now().boot >= give_up)
       return then(unexpected("supervisord does not report that " + program + " has stopped."));

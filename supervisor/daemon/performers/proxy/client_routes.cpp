@@ -2,6 +2,8 @@
 
 #include <fluxpg/contract.h>
 
+#include <format>
+
 namespace fluxpg::daemon {
 
 namespace {
@@ -103,9 +105,9 @@ void ClientRoutes::end_idle_readers() {
     return;
   session_.run({kEndIdleReaders}, [this](const SqlResult& ended) {
     if (ended && !ended->empty()) {
-      done_.cancels.push_back("ends idle sessions of the read port (" +
-                              std::to_string(ended->size()) +
-                              "), because it lags behind the primary");
+      done_.cancels.push_back(std::format(
+          "ends idle sessions of the read port ({}), because it lags behind the primary",
+          ended->size()));
     }
   });
 }

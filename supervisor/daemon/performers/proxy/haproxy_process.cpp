@@ -2,6 +2,8 @@
 
 #include <fluxpg/contract.h>
 
+#include <format>
+
 #include "supervisor/daemon/clients/trust.hpp"
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
@@ -17,14 +19,6 @@ namespace {
 constexpr Duration kHaproxyPeriod = seconds(5);
 
 }  // namespace
-
-HaproxyProcess::HaproxyProcess(const Context& context, ProcessControl& control, const Self& self,
-                               AskHaproxy ask)
-    : context_(context),
-      control_(control),
-      self_(self),
-      ask_(std::move(ask)),
-      trouble_(context.log, "HAProxy forwards connections to the database again.") {}
 
 void HaproxyProcess::handle(const supervisor::RouteClients& route) {
   wanted_.clear();
@@ -52,14 +46,12 @@ void HaproxyProcess::look() {
     if (state == Process::State::kStopped || state == Process::State::kExited)
       return start();
     if (state != Process::State::kRunning)
-      return finish("HAProxy does not start, so ports " +
-                    std::to_string(context_.settings.primary_port) + " and " +
-                    std::to_string(context_.settings.replica_port) +
-                    " do not work. See " FLUXPG_LOGS "/haproxy.out.log.");
+      return finish(std::format("HAProxy does not start, so ports {} and {} do not work. See {}.",
+                                context_.settings.primary_port, context_.settings.replica_port,
+                                FLUXPG_LOGS "/haproxy.out.log"));
     if (!changed_)
       return finish();
-    ask_(render::kShowSlots,
-         [this](const Expected<std::string, std::string>& answer) { compare(answer); });
+    ask_(render::kShowSlots, [this](const SocketAnswer& answer) { compare(answer); });
   });
 }
 
@@ -110,7 +102,7 @@ void HaproxyProcess::start() {
   });
 }
 
-void HaproxyProcess::compare(const Expected<std::string, std::string>& answer) {
+void HaproxyProcess::compare(const SocketAnswer& answer) {
   if (!answer)
     return finish("HAProxy did not accept the addresses of the other nodes: " + answer.error());
   changed_ = false;
@@ -132,7 +124,7 @@ void HaproxyProcess::send() {
       return look();
     return finish();
   }
-  ask_(commands_.front(), [this](const Expected<std::string, std::string>& answer) {
+  ask_(commands_.front(), [this](const SocketAnswer& answer) {
     if (answer) {
       commands_.pop_front();
       return send();

@@ -20,7 +20,8 @@ namespace fluxpg::daemon {
 
 class HaproxyProcess {
  public:
-  HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, AskHaproxy ask);
+  HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, AskHaproxy ask)
+      : context_(context), control_(control), self_(self), ask_(std::move(ask)) {}
   void handle(const supervisor::RouteClients& route);
   const std::string& trouble() const { return trouble_.sentence(); }
 
@@ -28,7 +29,7 @@ class HaproxyProcess {
   void look();
   void finish(const std::string& trouble = "");
   void start();
-  void compare(const Expected<std::string, std::string>& answer);
+  void compare(const SocketAnswer& answer);
   void send();
   // Writes the file, and returns whether a running HAProxy has to start again with it.
   Expected<bool, std::string> write(const render::ProxySlots& slots);
@@ -44,7 +45,7 @@ class HaproxyProcess {
   // Counts the looks, so that a rest that was cut short starts no second one.
   std::uint64_t round_ = 0;
   bool changed_ = false;  // since the last comparison with HAProxy
-  Trouble trouble_;
+  Trouble trouble_{context_.log, "HAProxy forwards connections to the database again."};
 };
 
 }  // namespace fluxpg::daemon

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <functional>
 #include <vector>
 
@@ -94,10 +95,7 @@ std::string what_fills(const std::string& data_dir, const Space& space) {
   sorted.resize(std::min<std::size_t>(sorted.size(), 5));
   std::string text;
   for (const auto& [bytes, what] : sorted)
-    text.append(text.empty() ? "" : ", ")
-        .append(std::to_string(bytes / kMb))
-        .append(" MB of ")
-        .append(what);
+    text += std::format("{}{} MB of {}", text.empty() ? "" : ", ", bytes / kMb, what);
   return text;
 }
 

@@ -2,6 +2,8 @@
 
 #include <poll.h>
 
+#include <format>
+
 #include "base/tcp_probe.hpp"
 #include "supervisor/daemon/config/advice.hpp"
 
@@ -32,16 +34,13 @@ void RemotePorts::describe(supervisor::NodeStatus& status) const {
     if (target.port == Port::kGossip)
       continue;  // the agent reports it as gossip-port-closed
     const PublishedPort& port = published(target.port);
-    const std::string what = port.name;
-    status.add({"port-closed", target.name,
-                "the " + what + " port of " + target.name + " (" +
-                    to_text(Endpoint{target.address, number_of(target.port)}) +
-                    ") cannot be reached from this node, although its daemon answers: " +
-                    (target.last == Outcome::kRefused ? "refused" : "no answer") +
-                    ". Check that the program runs there, that the port is open from outside, "
-                    "and that it is the one in HOST_" +
-                    port.variable + ".",
-                supervisor::Severity::kError, what});
+    const std::string text = std::format(
+        "the {} port of {} ({}) cannot be reached from this node, although its daemon answers: "
+        "{}. Check that the program runs there, that the port is open from outside, and that it "
+        "is the one in HOST_{}.",
+        port.name, target.name, to_text(Endpoint{target.address, number_of(target.port)}),
+        target.last == Outcome::kRefused ? "refused" : "no answer", port.variable);
+    status.add({"port-closed", target.name, text, supervisor::Severity::kError, port.name});
   }
 }
 
@@ -78,8 +77,8 @@ void RemotePorts::connect(const Target& target) {
 void RemotePorts::ask_etcd(const Target& target) {
   const TlsFiles tls = etcd_tls(context_.settings);
   http::Request request;
-  request.url = "https://" + host_name(target.node) + ":" + std::to_string(number_of(target.port)) +
-                "/version";
+  request.url =
+      std::format("https://{}:{}/version", host_name(target.node), number_of(target.port));
   request.resolve_to = target.address;
   request.tls = http::Tls{tls.ca, tls.client_certificate, tls.client_key};
   request.deadline = PortSchedule::kDeadline;

@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <format>
 #include <sstream>
 
 #include "base/descriptor.hpp"
@@ -52,9 +53,9 @@ std::uint64_t sectors_written(const std::string& directory) {
   struct stat found {};
   if (::stat(directory.c_str(), &found) != 0)
     return 0;
-  const std::string device =
-      std::to_string(major(found.st_dev)) + ":" + std::to_string(minor(found.st_dev));
-  std::istringstream fields(read_file("/sys/dev/block/" + device + "/stat").value_or(""));
+  const auto file =
+      std::format("/sys/dev/block/{}:{}/stat", major(found.st_dev), minor(found.st_dev));
+  std::istringstream fields(read_file(file).value_or(""));
   std::uint64_t seventh = 0;
   for (int i = 0; i < 7; ++i)
     fields >> seventh;

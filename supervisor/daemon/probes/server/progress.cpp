@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <fstream>
 
 #include "base/ids.hpp"
@@ -61,9 +62,7 @@ std::string segment_in_replay(const std::string& directory) {
 }
 
 bool has_argument(int pid, const std::string& word) {
-  return read_file("/proc/" + std::to_string(pid) + "/cmdline")
-             .value_or("")
-             .find('\0' + word + '\0') != std::string::npos;
+  return read_file(std::format("/proc/{}/cmdline", pid)).value_or("").contains('\0' + word + '\0');
 }
 
 // These tell nothing of how far they are. But they use the processor only while they work, unlike a
