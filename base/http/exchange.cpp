@@ -2,8 +2,6 @@
 
 #include <curl/curl.h>
 
-#include <algorithm>
-
 #include "base/check.hpp"
 #include "base/endpoint.hpp"
 #include "base/text.hpp"

@@ -1,6 +1,7 @@
 // The formats in which the programs of a node write their logs.
 #include "supervisor/daemon/clients/log_formats.hpp"
 
+#include <algorithm>
 #include <cctype>
 #include <nlohmann/json.hpp>
 

@@ -1,12 +1,8 @@
 // Reads one message in the log of a program, in whatever format that program writes.
 #pragma once
 
-#include <algorithm>
-#include <cstdint>
-#include <initializer_list>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/text.hpp"

@@ -1,8 +1,6 @@
 #include "supervisor/daemon/config/backup_url.hpp"
 
-#include <algorithm>
 #include <optional>
-#include <utility>
 
 #include "base/http/url.hpp"
 #include "base/text.hpp"

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <set>
 #include <string_view>
-#include <vector>
 
 #include "base/text.hpp"
 #include "supervisor/daemon/config/spelling.hpp"

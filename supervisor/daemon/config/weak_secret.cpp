@@ -1,7 +1,6 @@
 #include "supervisor/daemon/config/weak_secret.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 
 #include "base/text.hpp"

@@ -7,7 +7,6 @@
 #include <cstring>
 #include <filesystem>
 
-#include "base/ids.hpp"
 #include "supervisor/daemon/os/contents/contents.hpp"
 #include "supervisor/daemon/os/files.hpp"
 

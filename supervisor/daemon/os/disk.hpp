@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "base/expected.hpp"
 #include "supervisor/core/interface/status.hpp"

@@ -1,7 +1,6 @@
 #include "supervisor/daemon/performers/disk/dump_tasks.hpp"
 
 #include <fluxpg/contract.h>
-#include <unistd.h>
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,5 @@
 #include "supervisor/daemon/performers/disk/freeing_space.hpp"
 
-#include "supervisor/daemon/clients/sql_session.hpp"
 #include "supervisor/daemon/os/child.hpp"
 
 namespace fluxpg::daemon {

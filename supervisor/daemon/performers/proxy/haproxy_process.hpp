@@ -5,8 +5,6 @@
 #pragma once
 
 #include <deque>
-#include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 

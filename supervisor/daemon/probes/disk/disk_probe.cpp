@@ -1,7 +1,6 @@
 #include "supervisor/daemon/probes/disk/disk_probe.hpp"
 
 #include "supervisor/core/postgres/disk/room.hpp"
-#include "supervisor/daemon/clients/sql_session.hpp"
 #include "supervisor/daemon/os/volume/dump_files.hpp"
 #include "supervisor/daemon/os/volume/losses.hpp"
 #include "supervisor/daemon/os/volume/reserve.hpp"

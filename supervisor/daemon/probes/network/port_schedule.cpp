@@ -1,7 +1,5 @@
 #include "supervisor/daemon/probes/network/port_schedule.hpp"
 
-#include <algorithm>
-
 namespace fluxpg::daemon {
 
 namespace {
