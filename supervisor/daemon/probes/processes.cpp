@@ -62,8 +62,7 @@ void ProcessProbe::processes_seen(const Expected<Programs, RpcError>& programs) 
     return;
   look_at_disk(seen);
   patroni_runs_ = seen.patroni.state == Process::State::kRunning;
-  patroni_is_down_ = seen.patroni.state == Process::State::kStopped ||
-                     seen.patroni.state == Process::State::kExited;
+  patroni_is_down_ = seen.patroni.is_down();
   if (processes_ == seen && now - processes_told_ < kRepeat)
     return;
   processes_ = seen;

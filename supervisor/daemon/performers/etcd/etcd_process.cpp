@@ -14,8 +14,6 @@
 
 namespace fluxpg::daemon {
 
-using supervisor::Process;
-
 namespace {
 
 constexpr std::size_t kMaxSteps = 8;
@@ -115,8 +113,7 @@ void EtcdProcess::begin(const supervisor::ArchiveEtcdData& aside) {
 
 void EtcdProcess::when_stopped(const std::string& program, TimePoint give_up, const OnDone& then) {
   control_.programs([this, program, give_up, then](const Expected<Programs, RpcError>& programs) {
-    const Process::State state = process_of(programs, program).state;
-    if (state == Process::State::kStopped || state == Process::State::kExited)
+    if (process_of(programs, program).is_down())
       return then({});
     if (context_.now().boot >= give_up)
       return then(unexpected("supervisord does not report that " + program + " has stopped."));

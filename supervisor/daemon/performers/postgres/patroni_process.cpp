@@ -66,13 +66,12 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
     const auto patroni = programs->find(kPatroniProgram);
     if (patroni == programs->end())
       return finish("Patroni cannot be started: supervisord has no program with this name.");
-    const auto state = patroni->second.state;
-    if (state != Process::State::kRunning && state != Process::State::kStarting)
+    if (!patroni->second.is_up())
       return start();
     if (renamed)
       return begin(
           supervisor::StopPatroni{"this node is " + self_.name + " at " + self_.address + " now"});
-    if (unread_ && state == Process::State::kRunning)
+    if (unread_ && patroni->second.state == Process::State::kRunning)
       return reload();
     finish();
   });

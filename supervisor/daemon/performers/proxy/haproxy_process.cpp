@@ -42,10 +42,9 @@ void HaproxyProcess::look() {
     const auto haproxy = programs->find(kHaproxyProgram);
     if (haproxy == programs->end())
       return;  // this deployment has no HAProxy
-    const auto state = haproxy->second.state;
-    if (state == Process::State::kStopped || state == Process::State::kExited)
+    if (haproxy->second.is_down())
       return start();
-    if (state != Process::State::kRunning)
+    if (haproxy->second.state != Process::State::kRunning)
       return finish(std::format("HAProxy does not start, so ports {} and {} do not work. See {}.",
                                 context_.settings.primary_port, context_.settings.replica_port,
                                 FLUXPG_LOGS "/haproxy.out.log"));
