@@ -6,7 +6,7 @@
 
 #include "base/ids.hpp"
 #include "supervisor/daemon/clients/haproxy_socket.hpp"
-#include "supervisor/daemon/performers/proxy/certificate_pair.hpp"
+#include "supervisor/daemon/performers/proxy/own_certificate.hpp"
 
 namespace fluxpg::daemon {
 

@@ -3,11 +3,18 @@
 #pragma once
 
 #include <functional>
+#include <optional>
+#include <vector>
 
+#include "supervisor/core/interface/sample.hpp"
 #include "supervisor/daemon/clients/sql_session.hpp"
-#include "supervisor/daemon/probes/server/sample.hpp"
 
 namespace fluxpg::daemon {
+
+// Reads the answer to the query for a sample.
+std::optional<supervisor::health::Sample> sample_from(const SqlRows& rows);
+// Reads a value of synchronous_standby_names.
+std::size_t standbys_needed(const std::string& names);
 
 using supervisor::ServerState;
 

@@ -1,10 +1,9 @@
-#include "supervisor/daemon/performers/proxy/certificate_pair.hpp"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "supervisor/daemon/config/render/certificates.hpp"
+#include "supervisor/daemon/performers/proxy/own_certificate.hpp"
 
 namespace fluxpg::daemon {
 

@@ -1,6 +1,6 @@
-#include "supervisor/daemon/probes/server/sample.hpp"
-
 #include <gtest/gtest.h>
+
+#include "supervisor/daemon/probes/server/own_server.hpp"
 
 namespace fluxpg::daemon {
 namespace {
