@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "supervisor/core/interface/sample.hpp"
+#include "supervisor/core/interface/findings.hpp"
 #include "supervisor/daemon/clients/sql_session.hpp"
 
 namespace fluxpg::daemon {
