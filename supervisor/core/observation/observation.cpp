@@ -51,18 +51,14 @@ bool Observation::votes(const NodeId& node) const {
   return view.has_list() && std::ranges::any_of(view.list().members, is_its_seat);
 }
 
-bool Observation::another_is_primary() const {
-  return std::ranges::any_of(gossip.members(), [this](const auto& other) {
-    return alive(other.first) && other.second.info.postgres_role == to_text(PostgresRole::kPrimary);
-  });
+bool Observation::is_our_primary(const gossip::NodeInfo& node) const {
+  const bool is_foreign = node.cluster && state.cluster() && node.cluster != state.cluster();
+  return !is_foreign && node.postgres_role == to_text(PostgresRole::kPrimary);
 }
 
 bool Observation::cluster_has_primary() const {
   const auto leads = [this](const auto& other) {
-    const gossip::NodeInfo& info = other.second.info;
-    const bool is_foreign = info.cluster && state.cluster() && info.cluster != state.cluster();
-    return alive(other.first) && !is_foreign &&
-           info.postgres_role == to_text(PostgresRole::kPrimary);
+    return alive(other.first) && is_our_primary(other.second.info);
   };
   return postgres.role == PostgresRole::kPrimary || std::ranges::any_of(gossip.members(), leads);
 }

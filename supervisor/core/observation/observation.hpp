@@ -128,9 +128,9 @@ struct Observation {
   const gossip::MemberView* heard(const NodeId& node) const;
   const gossip::NodeInfo* info(const NodeId& node) const;  // this node included
   bool alive(const NodeId& node) const;  // alive or only suspected; this node itself: always
-  // A node other than this one says that its PostgreSQL is the primary.
-  bool another_is_primary() const;
-  // The same for the nodes that are not of another cluster, and for this one.
+  // The node says that its PostgreSQL is the primary, and it is not of another cluster.
+  bool is_our_primary(const gossip::NodeInfo& node) const;
+  // A live node, or this one, is such a primary.
   bool cluster_has_primary() const;
   Standing standing(const NodeId& node) const;  // as it announces it
   bool votes(const NodeId& node) const;         // etcd lists it as a voter

@@ -4,6 +4,7 @@
 
 #include "base/day.hpp"
 #include "base/search.hpp"
+#include "supervisor/core/observation/gone.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -16,18 +17,10 @@ bool confirms(const record::PatroniCluster& cluster, const std::string& name) {
          cluster.members.contains(name) && cluster.member(name).streams.value_or(true);
 }
 
-// The key of a dead node says "streaming" until it expires. After a lost disk, gossip knows two
-// nodes with one name.
+// The key of a dead node says "streaming" until it expires.
 bool has_died(const Now& now, const Observation& observed, const std::string& name) {
-  bool known = false;
-  for (const auto& [id, member] : observed.gossip.members()) {
-    if (member.info.name != name)
-      continue;
-    if (observed.alive(id) || observed.reachable_only_through_etcd(now, id))
-      return false;
-    known = true;
-  }
-  return known && name != observed.config.name;
+  const NodeId node = bearer_of(observed, name).id;
+  return observed.heard(node) != nullptr && !is_heard(now, observed, node);
 }
 
 }  // namespace
@@ -77,9 +70,7 @@ std::string missing_primary(const record::PatroniCluster& cluster, const Observa
   if (cluster.members.empty() || !cluster.primary.empty())
     return "";
   // Gossip tells of a new primary before this node reads Patroni's keys again.
-  const bool known =
-      observed.postgres.role == PostgresRole::kPrimary || observed.another_is_primary();
-  if (known)
+  if (observed.cluster_has_primary())
     return "";
   std::string text = "PostgreSQL has no primary, so nothing can be written";
   const auto* blocker = find_where(cluster.members, [&cluster](const auto& member) {

@@ -47,7 +47,7 @@ bool is_known_to_stay(const Now& now, const Observation& observed) {
 // The standbys replace an unreachable primary, and must stay complete for that.
 bool has_reachable_primary(const Observation& observed) {
   return std::ranges::any_of(nodes_at_hand(observed), [&observed](const gossip::NodeInfo* node) {
-    return node->id != observed.self() && node->postgres_role == to_text(PostgresRole::kPrimary) &&
+    return node->id != observed.self() && observed.is_our_primary(*node) &&
            standing_of(*node) != Standing::kUnreachable;
   });
 }

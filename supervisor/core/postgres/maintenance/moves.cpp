@@ -231,14 +231,7 @@ bool Situation::is_ready(const std::string& name) const {
 }
 
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name) {
-  const gossip::NodeInfo* found = name == observed.config.name ? &observed.gossip.self() : nullptr;
-  for (const auto& [id, member] : observed.gossip.members()) {
-    if (standing_of(member.info) == Standing::kTwin)
-      continue;
-    if (member.info.name == name && (found == nullptr || !observed.alive(found->id)))
-      found = &member.info;
-  }
-  return found;
+  return observed.info(bearer_of(observed, name).id);
 }
 
 bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node,

@@ -34,7 +34,7 @@ struct Situation {
   bool is_ready(const std::string& name) const;
 };
 
-// After a lost disk two nodes have one name, so a live one comes first. nullptr: gossip knows none.
+// What gossip knows of bearer_of(name). nullptr: nothing, or only a twin has that name.
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
 // True if `node` has a better standing than `other`, or if both are surplus and Flux removes
 // `other` first.

@@ -140,7 +140,7 @@ void Placement::rank(const Observation& observed) {
   std::istringstream entries(primary_on);
   for (std::string entry; std::getline(entries, entry, ',');) {
     for (const std::string& name : nodes_) {
-      if (entry == name || entry == node_called(observed, name)->address)
+      if (entry == name || entry == bearer_of(observed, name).address)
         preferences_.try_emplace(name, preferences_.size());
     }
   }
@@ -149,17 +149,16 @@ void Placement::rank(const Observation& observed) {
 // Stricter than successor(), because nothing forces this move.
 bool Placement::is_fit(const Observation& observed, const record::PatroniCluster& patroni,
                        const std::string& name) const {
-  const gossip::NodeInfo& node = *node_called(observed, name);
-  const health::Report* report = view_->report_of(node.id);
-  if (report == nullptr || !patroni.members.contains(name) ||
-      !runs_undisturbed(observed, node.id) || node.leaving)
+  const gossip::NodeInfo* node = node_called(observed, name);
+  if (node == nullptr || node->leaving || standing_of(*node) != Standing::kEligible)
     return false;
-  if (standing_of(node) != Standing::kEligible)
+  const health::Report* report = view_->report_of(node->id);
+  if (report == nullptr || !patroni.members.contains(name) || !runs_undisturbed(observed, node->id))
     return false;
   const bool serves = report->fit && report->streams && report->roomy && report->damage_id == 0 &&
                       !report->lacks_module;
   return serves && patroni.member(name).may_lead && patroni.member(name).may_confirm &&
-         !is_late(view_->vitals_of(node.id).value_or(Vitals{}));
+         !is_late(view_->vitals_of(node->id).value_or(Vitals{}));
 }
 
 // True if a primary on `present` should move to `name`.

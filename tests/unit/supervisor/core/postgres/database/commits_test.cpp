@@ -40,6 +40,27 @@ TEST_F(CommitsTest, DeadStandbyConfirmsNothing) {
   EXPECT_EQ(state(), Commits::kWaiting) << "both must confirm";
 }
 
+TEST_F(CommitsTest, TwinDoesNotStandInForADeadStandby) {
+  put("sync", R"({"leader":"n1","sync_standby":"n2","quorum":0})");
+  core.dead(2);
+  gossip::NodeInfo twin = info_of(4);
+  twin.name = "n2";
+  twin.roles = {.standing = static_cast<std::uint32_t>(Standing::kTwin)};
+  core.hears(twin);
+  EXPECT_EQ(state(), Commits::kWaiting);
+}
+
+TEST_F(CommitsTest, PrimaryOfAnotherClusterIsNotOurs) {
+  cluster.primary.clear();
+  gossip::NodeInfo primary = core.member_info(2);
+  primary.postgres_role = "primary";
+  core.hears(primary);
+  EXPECT_EQ(missing_primary(cluster, core.observed()), "");
+  primary.cluster = ClusterId{0xbad};
+  core.hears(primary);
+  EXPECT_EQ(missing_primary(cluster, core.observed()), "PostgreSQL has no primary, so nothing can be written");
+}
+
 TEST_F(CommitsTest, PrimaryAloneIsProblemUnlessOneNodeIsWanted) {
   go_on_alone();
   for (const std::uint32_t instances : {0U, 2U, 3U}) {

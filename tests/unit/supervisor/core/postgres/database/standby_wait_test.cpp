@@ -73,8 +73,9 @@ class IdleStandby : public LossTest {
   IdleStandby() {
     each_step = [this] { resignation.tick(core.now, core.observed(), streams, core.out); };
   }
-  void hears_primary(Standing standing) {
+  void hears_primary(Standing standing, ClusterId cluster = kCluster) {
     gossip::NodeInfo primary = holder(2);
+    primary.cluster = cluster;
     primary.postgres_role = "primary";
     primary.roles = {.standing = static_cast<std::uint32_t>(standing)};
     core.hears(primary);
@@ -95,6 +96,11 @@ TEST_F(IdleStandby, ResignsAfterTenMinutesUntilItStreams) {
 
 TEST_F(IdleStandby, StaysIfThePrimaryIsAtFault) {
   hears_primary(Standing::kUnreachable);
+  EXPECT_FALSE(has_resigned_after(minutes(30)));
+}
+
+TEST_F(IdleStandby, StaysBesideThePrimaryOfAnotherCluster) {
+  hears_primary(Standing::kEligible, ClusterId{0xbad});
   EXPECT_FALSE(has_resigned_after(minutes(30)));
 }
 

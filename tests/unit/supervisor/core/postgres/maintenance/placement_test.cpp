@@ -43,6 +43,14 @@ TEST_F(PrimarysPlace, MovesAfterTenMinutesAndSaysWhy) {
   EXPECT_EQ(doing.brief, "the primary moves from n1 to n2, where an average statement waits 6 ms for the network instead of 66 ms");
 }
 
+TEST_F(PrimarysPlace, TwinWhoseOriginalIsUnknownIsNoPlace) {
+  gossip::NodeInfo twin = core.member_info(2);
+  twin.roles = {.standing = static_cast<std::uint32_t>(Standing::kTwin)};
+  core.hears(twin);
+  core.config.placement.primary_on = twin.address;
+  EXPECT_EQ(moves(minutes(12)), "");
+}
+
 TEST_F(PrimarysPlace, GainMustBeHalf) {
   traffic.loads = {{"n1", {30, 0}}, {"n2", {50, 0}}};
   EXPECT_EQ(moves(minutes(12)), "");
