@@ -226,3 +226,35 @@
     - file: supervisor/core/agent/inputs.cpp
       text: input.node == view_.self()
       becomes: false
+
+- name: keeps-keys-of-an-old-revision
+  what: takes etcd's keys for current, although the revision has changed
+  test: supervisor_test EtcdView.UnchangedKeysStayCurrentWithoutAReading
+  changes:
+    - file: supervisor/core/observation/etcd_view.cpp
+      text: "`revision_ == revision_read_` && now.boot - list_asked_"
+      becomes: "true"
+
+- name: foreign-primary-is-ours
+  what: takes the primary of another cluster for its own
+  test: supervisor_test IdleStandby.StaysBesideThePrimaryOfAnotherCluster
+  changes:
+    - file: supervisor/core/observation/observation.cpp
+      text: return `!is_foreign` && node.postgres_role
+      becomes: "true"
+
+- name: twin-bears-the-name
+  what: takes a twin for the node whose name it has
+  test: supervisor_test CommitsTest.TwinDoesNotStandInForADeadStandby
+  changes:
+    - file: supervisor/core/observation/gone.cpp
+      text: name && `standing_of(member.info) != Standing::kTwin`
+      becomes: "true"
+
+- name: own-report-keeps-its-old-cluster
+  what: ignores its own report after a recovery, if it has no etcd data
+  test: health_test ThreeNodes.NodesWithoutEtcdDataCountAfterARecovery
+  changes:
+    - file: supervisor/core/view/cluster_view.cpp
+      text: if (`id == self_`)  // its last report
+      becomes: "false"

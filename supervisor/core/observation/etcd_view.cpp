@@ -47,6 +47,15 @@ bool EtcdView::list_suffices(const Now& now) const {
          revision_ == revision_read_ && now.boot - list_asked_ < kListAtLeastEvery;
 }
 
+// This node's etcd had all changes when it answered the list, and its revision is still that of the
+// keys. So they were current then, without another reading.
+void EtcdView::keep_keys() {
+  if (!bindings_complete_)
+    return;
+  keys_at_ = std::max(keys_at_, list_as_of_);
+  keys_due_ = keys_at_ + kKeysAtLeastEvery;
+}
+
 // Asks for the next thing of a cycle, after the previous answer.
 void EtcdView::next(const Now& now, Step step, Effects& out) {
   busy_ = false;
@@ -57,7 +66,7 @@ void EtcdView::next(const Now& now, Step step, Effects& out) {
       if (!own_is_voter() && target_.own)
         return;  // there is no etcd to ask
       if (list_suffices(now))
-        return;
+        return keep_keys();
       list_asked_ = now.boot;
       return ask(step, etcd::ListMembers{true}, seconds(3), out);
     case Step::kLocalList:

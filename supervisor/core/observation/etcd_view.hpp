@@ -1,5 +1,5 @@
-// What etcd shows: this node's own member, the member list, and fluxpg's keys. Read again about
-// once a second.
+// What etcd shows: this node's own member, the member list, and fluxpg's keys. Each second it
+// asks for etcd's revision, and reads again what may have changed.
 #pragma once
 
 #include <map>
@@ -123,6 +123,7 @@ class EtcdView {
   void take(const Now& now, Step step, const etcd::Result& result, Effects& out);
   void next(const Now& now, Step step, Effects& out);
   bool list_suffices(const Now& now) const;
+  void keep_keys();
   void ask(Step step, etcd::Call call, Duration deadline, Effects& out);
   void took_status(const Now& now, const etcd::Result& result);
   void took_list(const Now& now, const etcd::MemberList& list, bool linearizable);

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/search.hpp"
+#include "supervisor/core/observation/gone.hpp"
 
 namespace fluxpg::supervisor {
 

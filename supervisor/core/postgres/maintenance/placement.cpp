@@ -4,6 +4,7 @@
 #include <cmath>
 #include <sstream>
 
+#include "supervisor/core/observation/gone.hpp"
 #include "supervisor/core/view/describe.hpp"
 
 namespace fluxpg::supervisor {

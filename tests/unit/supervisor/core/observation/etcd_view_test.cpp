@@ -99,6 +99,39 @@ TEST(EtcdView, FailedKeyReadLeavesKeysOutdated) {
   EXPECT_FALSE(core.view.keys_are_current(core.now));
 }
 
+// Returns how many keys were asked for. Without a quorum, etcd still answers what needs none.
+std::size_t keys_read_in(CoreFixture& core, int cycles, bool has_quorum = true) {
+  std::size_t count = 0;
+  for (int cycle = 0; cycle < cycles; ++cycle) {
+    core.pass(seconds(1));
+    core.view.tick(core.now, {}, kCluster, core.out);
+    for (auto asked = core.asked(); !asked.empty(); asked = core.asked()) {
+      const etcd::Call& call = asked[0].call;
+      const auto* list = std::get_if<etcd::ListMembers>(&call);
+      const bool fails = !has_quorum && list != nullptr && list->linearizable;
+      count += calls<etcd::Range>(asked).size();
+      core.view.handle(core.now, std::get<ViewStep>(asked[0].purpose), fails ? failure(etcd::ErrorKind::kTimeout) : core.etcd.answer(call),
+                       core.out);
+    }
+  }
+  return count;
+}
+
+TEST(EtcdView, UnchangedKeysStayCurrentWithoutAReading) {
+  CoreFixture core;
+  EXPECT_EQ(keys_read_in(core, 60), 0U);
+  EXPECT_TRUE(core.view.keys_are_current(core.now));
+  core.etcd.put(record::paused_key("app"), "");
+  keys_read_in(core, 1);
+  EXPECT_TRUE(core.view.paused());
+}
+
+TEST(EtcdView, UnchangedRevisionProvesNothingWithoutAQuorum) {
+  CoreFixture core;
+  keys_read_in(core, 12, false);
+  EXPECT_FALSE(core.view.keys_are_current(core.now));
+}
+
 TEST(EtcdView, NodeWithoutEtcdReadsThroughOtherMember) {
   CoreFixture core(0);
   const EtcdTarget remote = Observation::etcd_of(info_of(2));
