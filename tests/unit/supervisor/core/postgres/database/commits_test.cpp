@@ -51,6 +51,7 @@ TEST_F(CommitsTest, TwinDoesNotStandInForADeadStandby) {
 }
 
 TEST_F(CommitsTest, PrimaryOfAnotherClusterIsNotOurs) {
+  core.persistent.life = member_of();
   cluster.primary.clear();
   gossip::NodeInfo primary = core.member_info(2);
   primary.postgres_role = "primary";
