@@ -78,7 +78,7 @@ struct Settings {
   std::string etcd_tls_dir = "/etc/fluxpg/tls";
   std::string etcd_local_address = "127.0.0.1";
   std::string etcd_user = "etcd";
-  Duration etcd_heartbeat = milliseconds(200);  // they are most of an idle etcd's work
+  Duration etcd_heartbeat = milliseconds(100);
   Duration etcd_election = milliseconds(1000);
   std::uint32_t etcd_quota_mb = 2048;
 

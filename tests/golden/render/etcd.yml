@@ -13,7 +13,7 @@ strict-reconfig-check: true
 auto-compaction-mode: "periodic"
 auto-compaction-retention: "1h"
 quota-backend-bytes: 2147483648
-heartbeat-interval: 200
+heartbeat-interval: 100
 election-timeout: 1000
 logger: "zap"
 log-outputs: [stderr]

@@ -168,7 +168,7 @@ TEST_F(EtcdCluster, PeerNameMustFitAddress) {
 TEST_F(EtcdCluster, AcceptsConfiguration) {
   const std::string log = contents(home(0) / "log");
   for (const char* fact : {"\"pre-vote\":true", "\"auto-compaction-mode\":\"periodic\"", "\"auto-compaction-retention\":\"1h0m0s\"",
-                           "\"quota-size-bytes\":2147483648", "\"heartbeat-interval\":\"200ms\"", "\"election-timeout\":\"1s\""}) {
+                           "\"quota-size-bytes\":2147483648", "\"heartbeat-interval\":\"100ms\"", "\"election-timeout\":\"1s\""}) {
     EXPECT_NE(log.find(fact), std::string::npos) << fact;
   }
   EXPECT_EQ(log.find("rejected connection"), std::string::npos);
