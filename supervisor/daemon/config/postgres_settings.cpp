@@ -137,7 +137,7 @@ Done add_included(const std::string& directive, const std::filesystem::path& pat
   if (directive != "include_dir")
     return add_file(path, depth, settings);
   std::set<std::filesystem::path> files;
-  error = each_entry(path, [&files](const DirectoryEntry& each) {
+  error = try_each_entry(path, [&files](const DirectoryEntry& each) {
     std::error_code unreadable;  // add_file() names such a file
     if (each.path().extension() == ".conf" && !each.path().filename().string().starts_with('.') &&
         !each.is_directory(unreadable))

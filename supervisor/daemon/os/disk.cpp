@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
   const std::string log = data_dir + "/member/wal";
   bool has_log = false;
-  const std::error_code error = each_entry(log, [&has_log](const DirectoryEntry& entry) {
+  const std::error_code error = try_each_entry(log, [&has_log](const DirectoryEntry& entry) {
     has_log = has_log || entry.path().extension() == ".wal";
   });
   if (!has_log && error && error != std::errc::no_such_file_or_directory)

@@ -70,8 +70,7 @@ bool is_absent(const std::string& path) {
   return !std::filesystem::exists(path, error) && !error;
 }
 
-std::error_code each_entry(const std::filesystem::path& directory,
-                           const std::function<void(const DirectoryEntry&)>& visit) {
+std::error_code try_each_entry(const std::filesystem::path& directory, const EntryVisitor& visit) {
   std::error_code error;
   for (std::filesystem::directory_iterator it(directory, error), end; !error && it != end;
        it.increment(error))

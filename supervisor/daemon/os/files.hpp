@@ -27,9 +27,13 @@ std::optional<User> user_named(const std::string& name);
 bool is_there(const std::string& path);
 bool is_absent(const std::string& path);
 using DirectoryEntry = std::filesystem::directory_entry;
+using EntryVisitor = std::function<void(const DirectoryEntry&)>;
 // Visits the entries in any order. Returns the error that has ended the listing early, if any.
-std::error_code each_entry(const std::filesystem::path& directory,
-                           const std::function<void(const DirectoryEntry&)>& visit);
+std::error_code try_each_entry(const std::filesystem::path& directory, const EntryVisitor& visit);
+// For callers to whom a directory that cannot be read is as good as an empty one.
+inline void each_entry(const std::filesystem::path& directory, const EntryVisitor& visit) {
+  (void)try_each_entry(directory, visit);
+}
 Expected<std::string, std::string> read_file(const std::string& path,
                                              std::size_t max_bytes = 1 << 20);
 // Replaces the file as a whole. The new content is on disk when this returns. `owner` is a user

@@ -40,7 +40,7 @@ bool holds_pages(std::string_view name) {
 bool add_files(const std::string& data_dir, const std::string& folder, int levels,
                std::vector<PageFile>& files) {
   bool complete = true;
-  const auto error = each_entry(data_dir + "/" + folder, [&](const DirectoryEntry& entry) {
+  const auto error = try_each_entry(data_dir + "/" + folder, [&](const DirectoryEntry& entry) {
     const std::string name = entry.path().filename();
     const std::string path = std::string(folder).append("/").append(name);
     std::error_code gone;
