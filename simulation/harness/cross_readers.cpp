@@ -68,11 +68,17 @@ void CrossReaders::announce(const Acknowledged& row) {
   announced_.notify_all();
 }
 
-std::optional<Acknowledged> CrossReaders::next_row(Reader& reader, SteadyTime deadline) {
+std::optional<Acknowledged> CrossReaders::next_row(Reader& reader,
+                                                   std::optional<SteadyTime> deadline) {
   std::this_thread::sleep_for(kBetweenCrossReads);
   std::unique_lock lock(mutex_);
   reader.unread.reset();  // a fresh row is the harder test
-  announced_.wait_until(lock, deadline, [&] { return ended_ || reader.unread; });
+  const auto has_news = [&] { return ended_ || reader.unread; };
+  // A wait until SteadyTime::max() can overflow in the C++ library, and then spins.
+  if (deadline)
+    announced_.wait_until(lock, *deadline, has_news);
+  else
+    announced_.wait(lock, has_news);
   return ended_ ? std::nullopt : std::exchange(reader.unread, std::nullopt);
 }
 

@@ -50,7 +50,7 @@ class CrossReaders {
   bool run_transaction(Reader& reader, Session& session, std::size_t number);
   Answer read(const Reader& reader, Session& session, const Acknowledged& row);
   // Nullopt after the deadline, and at the end of the run.
-  std::optional<Acknowledged> next_row(Reader& reader, SteadyTime deadline = SteadyTime::max());
+  std::optional<Acknowledged> next_row(Reader& reader, std::optional<SteadyTime> deadline = {});
 
   const Machines& machines_;
   const Writers& direct_;
