@@ -36,7 +36,8 @@ def _control(data: Path) -> str:
 
 
 def end_of(data: Path) -> CopyEnd:
-    own = WalFiles(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
+    """One bad file must not hide a copy that may be the best one."""
+    own = WalFiles(data / "pg_wal", majors.programs_for(data) / "pg_waldump", skips_unreadable=True)
     last = last_record(own)
     if last is None:
         return CopyEnd()

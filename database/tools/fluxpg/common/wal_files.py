@@ -1,4 +1,5 @@
 """Reads a folder of WAL files with pg_waldump. It needs neither a server nor a control file."""
+import errno
 import functools
 import os
 import re
@@ -14,10 +15,14 @@ RECORD = re.compile(r"^rmgr: .*?, lsn: (\w+/\w+), prev ", re.MULTILINE)
 
 
 class WalFiles:
-    """A file that is there but cannot be read raises OSError, because it must not pass for the end of the WAL."""
+    """A file that is there but cannot be read raises OSError, because it must not pass for the end of the WAL.
 
-    def __init__(self, folder: Path, pg_waldump: Path, segment_size: int = SEGMENT_SIZE) -> None:
+    With `skips_unreadable`, the answers are about the part that the disk still delivers.
+    """
+
+    def __init__(self, folder: Path, pg_waldump: Path, segment_size: int = SEGMENT_SIZE, skips_unreadable: bool = False) -> None:
         self.folder, self.pg_waldump, self.segment_size = folder, pg_waldump, segment_size
+        self.skips_unreadable = skips_unreadable
 
     def path(self, timeline: int, lsn: int) -> Path:
         return self.folder / f"{timeline:08X}{lsn >> 32:08X}{(lsn & 0xFFFFFFFF) // self.segment_size:08X}"
@@ -26,8 +31,10 @@ class WalFiles:
         try:
             with open(self.path(timeline, lsn), "rb") as file:
                 return os.pread(file.fileno(), size, lsn % self.segment_size)
-        except (FileNotFoundError, IsADirectoryError):
-            return b""
+        except OSError as error:
+            if self.skips_unreadable or isinstance(error, FileNotFoundError | IsADirectoryError):
+                return b""
+            raise
 
     def has(self, timeline: int, lsn: int) -> bool:
         """True if that segment is in use. PostgreSQL also keeps empty and old files under future names."""
@@ -48,6 +55,8 @@ class WalFiles:
                               env={"LC_ALL": "C", "TZ": "UTC"})
         if done.returncode not in (0, 1):  # to pg_waldump, the normal end of the WAL is an error
             raise Failed(f"pg_waldump ended with {done.returncode}")
+        if os.strerror(errno.EIO) in done.stderr and not self.skips_unreadable:
+            raise OSError(errno.EIO, done.stderr.strip())
         return done
 
     def dump(self, segment: Segment, *options: str) -> str:
