@@ -614,3 +614,11 @@
     - file: supervisor/core/observation/omissions.cpp
       text: silent_since < declared->second + kSilenceShowsWithin
       becomes: true
+
+- name: waits-for-part-of-a-copy
+  what: lets commits wait for a standby on whose database no server can start
+  test: supervisor_test IdleStandby.PartOfACopyCountsAsLost
+  changes:
+    - file: supervisor/core/postgres/database/standby_wait.cpp
+      text: host.postgres_data && `!host.lacks_parts`
+      becomes: "true"

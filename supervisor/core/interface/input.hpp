@@ -71,11 +71,12 @@ struct HostStatus {
   Process etcd;
   Process patroni;
   bool etcd_data = false;      // a write-ahead log exists in the etcd data directory
-  bool postgres_data = false;  // a complete database exists
+  bool postgres_data = false;  // a database exists, or any part of one
   // Why a data directory cannot be read; then the two fields above mean nothing.
   std::string unreadable;
   bool etcd_elsewhere = false;   // etcd listens on an old address of this node
   bool is_half_rewound = false;  // a database that mixes two histories, which counts as none
+  bool lacks_parts = false;      // of its database, so that no server can start on it
   bool operator==(const HostStatus&) const = default;
 };
 // This node's PostgreSQL. `timeline` and `lsn` are the end of the log on disk, which is read while

@@ -33,6 +33,11 @@ Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
   });
 }
 
+bool lacks_parts(const std::string& data_dir) {
+  const auto contents = contents_of(data_dir);
+  return contents == Contents::kPartial || contents == Contents::kDamaged;
+}
+
 bool is_half_rewound(const std::string& data_dir) {
   std::error_code error;
   return fs::file_size(data_dir + "/" FLUXPG_REWIND_MARK, error) == 0;

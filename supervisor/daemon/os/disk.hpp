@@ -14,6 +14,8 @@ namespace fluxpg::daemon {
 // (contents/). If that cannot be checked, the result is an error, and never "no data".
 Expected<bool, std::string> has_etcd_data(const std::string& data_dir);
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir);
+// True if some of the database is there, but no server can start on it.
+bool lacks_parts(const std::string& data_dir);
 // True while pg_rewind changes the database, and after it has stopped halfway.
 bool is_half_rewound(const std::string& data_dir);
 // Old data directories named "DATA_DIR.set-aside-…". An operator may delete them.

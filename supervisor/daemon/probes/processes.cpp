@@ -85,6 +85,7 @@ void ProcessProbe::look_at_disk(HostStatus& seen) {
   seen.etcd_data = etcd_data && *etcd_data;
   seen.is_half_rewound = is_half_rewound(context_.settings.postgres_data_dir);
   seen.postgres_data = postgres_data && *postgres_data && !seen.is_half_rewound;
+  seen.lacks_parts = lacks_parts(context_.settings.postgres_data_dir);
   seen.unreadable = !etcd_data ? etcd_data.error() : !postgres_data ? postgres_data.error() : "";
   look_aside();
   if (context_.settings.patroni_manage)

@@ -105,9 +105,9 @@ void Resignation::tick(const Now& now, const Observation& observed, bool streams
 // A rewind ends soon, or sets the data aside.
 bool Resignation::holds(const Observation& observed) {
   const HostStatus& host = observed.host;
+  const bool has_copy = host.postgres_data && !host.lacks_parts;
   const bool has_lost_copy = observed.host_known && observed.state.has_met_database &&
-                             host.unreadable.empty() && !host.postgres_data &&
-                             !host.is_half_rewound;
+                             host.unreadable.empty() && !has_copy && !host.is_half_rewound;
   return has_lost_copy || observed.state.has_resigned;
 }
 

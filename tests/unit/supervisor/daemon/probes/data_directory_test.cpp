@@ -49,6 +49,7 @@ TEST(Contents, FollowFromTheFiles) {
     EXPECT_EQ(contents_of(scratch / ""), expected) << files;
     const bool is_of_no_value = expected == Contents::kNothing || expected == Contents::kUnfinished;
     EXPECT_EQ(has_postgres_data(scratch / ""), !is_of_no_value) << files;
+    EXPECT_EQ(lacks_parts(scratch / ""), expected == Contents::kPartial || expected == Contents::kDamaged) << files;
   }
 }
 

@@ -104,6 +104,12 @@ TEST_F(IdleStandby, StaysBesideThePrimaryOfAnotherCluster) {
   EXPECT_FALSE(has_resigned_after(minutes(30)));
 }
 
+TEST_F(IdleStandby, PartOfACopyCountsAsLost) {
+  EXPECT_FALSE(Resignation::holds(core.observed()));
+  core.host.lacks_parts = true;
+  EXPECT_TRUE(Resignation::holds(core.observed()));
+}
+
 TEST_F(IdleStandby, LostCopyCountsAtOnceAndARewindDoesNot) {
   core.host.postgres_data = false;
   EXPECT_TRUE(Resignation::holds(core.observed()));
