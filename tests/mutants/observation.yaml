@@ -235,6 +235,14 @@
       text: "`revision_ == revision_read_` && now.boot - list_asked_"
       becomes: "true"
 
+- name: keeps-keys-with-a-problem
+  what: keeps a problem of etcd's keys until somebody writes to etcd
+  test: supervisor_test EtcdView.AnswerOfOtherClusterIsForgottenWithoutAChange
+  changes:
+    - file: supervisor/core/observation/etcd_view.cpp
+      text: database_is_doubted_ || `!problem_.empty()`
+      becomes: "false"
+
 - name: foreign-primary-is-ours
   what: takes the primary of another cluster for its own
   test: supervisor_test IdleStandby.StaysBesideThePrimaryOfAnotherCluster

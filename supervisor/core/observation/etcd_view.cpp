@@ -50,7 +50,8 @@ bool EtcdView::list_suffices(const Now& now) const {
 // This node's etcd had all changes when it answered the list, and its revision is still that of the
 // keys. So they were current then, without another reading.
 void EtcdView::keep_keys() {
-  if (!bindings_complete_)
+  const bool needs_reading = !bindings_complete_ || database_is_doubted_ || !problem_.empty();
+  if (needs_reading)
     return;
   keys_at_ = std::max(keys_at_, list_as_of_);
   keys_due_ = keys_at_ + kKeysAtLeastEvery;

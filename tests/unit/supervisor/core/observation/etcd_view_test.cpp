@@ -126,6 +126,16 @@ TEST(EtcdView, UnchangedKeysStayCurrentWithoutAReading) {
   EXPECT_TRUE(core.view.paused());
 }
 
+TEST(EtcdView, AnswerOfOtherClusterIsForgottenWithoutAChange) {
+  CoreFixture core;
+  core.etcd.cluster = ClusterId{0xbad};
+  keys_read_in(core, 1);
+  EXPECT_NE(core.view.problem(), "");
+  core.etcd.cluster = kCluster;
+  keys_read_in(core, 9);
+  EXPECT_EQ(core.view.problem(), "");
+}
+
 TEST(EtcdView, UnchangedRevisionProvesNothingWithoutAQuorum) {
   CoreFixture core;
   keys_read_in(core, 12, false);
