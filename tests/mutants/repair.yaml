@@ -24,6 +24,14 @@
       text: patroni.sync_primary != primary
       becomes: false
 
+- name: repairs-twice-for-one-finding
+  what: sets the new copy aside, too, if the probe has not looked at it yet
+  test: supervisor_test RepairTest.OneFindingReplacesOneCopy
+  changes:
+    - file: supervisor/core/postgres/repair/repair.cpp
+      text: seen_.database.damage.clear();
+      becomes: ";"
+
 - name: repairs-the-leader
   what: sets aside the database of the node with the leader key
   test: supervisor_test RepairTest.LeaderKeepsItsDatabase

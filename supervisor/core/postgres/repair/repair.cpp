@@ -231,6 +231,8 @@ void Repair::act(const Now& now, const Observation& observed, Effects& out) {
   const bool has_own_commits = ladder_.has_own_commits();
   if (is_rung(job_))
     ladder_.climb(now);
+  // This evidence is used up. A probe that hangs must not get the next copy replaced, too.
+  seen_.database.damage.clear();
   if (job_ == Job::kStuck) {
     out.warn("this node restarts Patroni and PostgreSQL: " + why);
     return out.push(GiveFirstAid{GiveFirstAid::Kind::kRestart});

@@ -56,6 +56,12 @@ TEST_F(RepairTest, OwnVoteCountsForDatabase) {
   EXPECT_EQ(attempt(), "database");
 }
 
+TEST_F(RepairTest, OneFindingReplacesOneCopy) {
+  EXPECT_EQ(attempt(), "database");
+  run(minutes(1));
+  EXPECT_TRUE(core.done<SetDatabaseAside>().empty());
+}
+
 TEST_F(RepairTest, NeedsRunningPrimary) {
   leads("n3", "n3");
   EXPECT_EQ(attempt(), "") << "the node that says primary does not hold the key";
@@ -78,10 +84,10 @@ TEST_F(RepairTest, LeaderKeepsItsDatabase) {
   own.postgres_role = "primary";
   core.announces(own);
   core.persistent.clones_postgres = true;
-  EXPECT_EQ(attempt(), "");
-  damage_only_etcd();
   takes_sessions = true;
   of_primary = [](auto& said) { said.primary = false; };
+  EXPECT_EQ(attempt(), "");
+  damage_only_etcd();
   EXPECT_EQ(attempt(), "membership");
 }
 
