@@ -379,6 +379,7 @@ class Replication {
   void search_pages(std::size_t host);
   void note_request_for_sound_copy(std::size_t host);
   void mend(std::size_t host, const std::string& path);
+  bool may_pass_for_sound(const Node& copy, std::size_t host) const;  // to that host
   bool has_sound_copy_beside(std::size_t host) const;
 
   // upkeep/room.cpp

@@ -84,12 +84,15 @@ void Replication::note_request_for_sound_copy(std::size_t host) {
 }
 
 // Nobody can know of damage that came after the search.
-bool Replication::has_sound_copy_beside(std::size_t host) const {
+bool Replication::may_pass_for_sound(const Node& copy, std::size_t host) const {
   const std::uint64_t asked_at =
       nodes_[host].wants_sound_copy == 0 ? ailments_ : nodes_[host].asked_at;
+  return copy.data && (copy.damage_id == 0 || copy.damage_id > asked_at);
+}
+
+bool Replication::has_sound_copy_beside(std::size_t host) const {
   return std::ranges::any_of(nodes_, [&](const Node& node) {
-    return &node != &nodes_[host] && node.data &&
-           (node.damage_id == 0 || node.damage_id > asked_at);
+    return &node != &nodes_[host] && may_pass_for_sound(node, host);
   });
 }
 
@@ -98,8 +101,7 @@ void Replication::delete_old_copy(std::size_t host) {
   if (!std::exchange(node.old_copy, std::nullopt))
     return;
   sim_.count("happened: an old copy was deleted");
-  if (!has_sound_copy_beside(host) &&
-      !(node.data && (node.damage_id == 0 || node.damage_id > node.asked_at)))
+  if (!has_sound_copy_beside(host) && !may_pass_for_sound(node, host))
     sim_.violate("sound-data-stays",
                  seen_.host(host).name + " deletes its old copy, although all others are damaged");
 }

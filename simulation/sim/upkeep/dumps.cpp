@@ -19,7 +19,8 @@ void Replication::dump_and_grow(std::uint64_t dump, std::uint64_t growth) {
   dump_bytes_ = dump;
   const health::DumpTime time = health::dump_time(seen_.true_time());
   for (Node& node : nodes_) {
-    node.room.dumps = {{{time, dump}}, 0, {{time, {time}}}};
+    if (dump != 0)  // the daemon takes no empty file for a dump
+      node.room.dumps = {{{time, dump}}, 0, {{time, {time}}}};
     node.room.grows_to = growth;
   }
 }

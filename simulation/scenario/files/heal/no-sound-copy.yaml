@@ -7,4 +7,7 @@ faults:
   - {at: 1s, fault: pages-damaged, on: [old, a, b]}
 expect:
   - {from: 90s, within: 10s, that: [{primary: old}, {says: {on: a, text: "[no-sound-copy]"}}]}
+never:
+  - that: {primary: a}
+  - that: {primary: b}
 kills: [clones-unverified, hands-over-to-damage]
