@@ -240,7 +240,15 @@
   test: supervisor_test EtcdView.AnswerOfOtherClusterIsForgottenWithoutAChange
   changes:
     - file: supervisor/core/observation/etcd_view.cpp
-      text: database_is_doubted_ || `!problem_.empty()`
+      text: bindings_complete_ || `!problem_.empty()`
+      becomes: "false"
+
+- name: keeps-keys-after-one-reading
+  what: never reads which database a new cluster keeps, while nobody writes to etcd
+  test: supervisor_test EtcdView.KeptDatabaseIsReadWithoutAFurtherChange
+  changes:
+    - file: supervisor/core/observation/etcd_view.cpp
+      text: "`!is_read_twice_` || !bindings_complete_"
       becomes: "false"
 
 - name: foreign-primary-is-ours

@@ -50,7 +50,7 @@ bool EtcdView::list_suffices(const Now& now) const {
 // This node's etcd had all changes when it answered the list, and its revision is still that of the
 // keys. So they were current then, without another reading.
 void EtcdView::keep_keys() {
-  const bool needs_reading = !bindings_complete_ || database_is_doubted_ || !problem_.empty();
+  const bool needs_reading = !is_read_twice_ || !bindings_complete_ || !problem_.empty();
   if (needs_reading)
     return;
   keys_at_ = std::max(keys_at_, list_as_of_);
@@ -111,7 +111,7 @@ void EtcdView::next(const Now& now, Step step, Effects& out) {
       [[fallthrough]];
     case Step::kEnd:
       keys_at_ = now.boot;
-      revision_read_ = decision_revision_;
+      is_read_twice_ = std::exchange(revision_read_, decision_revision_) == decision_revision_;
       keys_due_ = now.boot + kKeysAtLeastEvery;
   }
 }

@@ -146,6 +146,8 @@ class EtcdView {
   std::int64_t revision_read_ = -1;     // at which the keys were read
   std::int64_t decision_revision_ = 0;  // at which record and remover key were read
   TimePoint keys_due_{};
+  // At the same revision. One reading is not enough, because a key can make an earlier one wanted.
+  bool is_read_twice_ = false;
 
   std::optional<etcd::Status> own_;
   TimePoint own_at_{};

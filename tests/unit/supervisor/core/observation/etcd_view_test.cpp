@@ -119,6 +119,7 @@ std::size_t keys_read_in(CoreFixture& core, int cycles, bool has_quorum = true) 
 
 TEST(EtcdView, UnchangedKeysStayCurrentWithoutAReading) {
   CoreFixture core;
+  keys_read_in(core, 9);
   EXPECT_EQ(keys_read_in(core, 60), 0U);
   EXPECT_TRUE(core.view.keys_are_current(core.now));
   core.etcd.put(record::paused_key("app"), "");
@@ -126,8 +127,18 @@ TEST(EtcdView, UnchangedKeysStayCurrentWithoutAReading) {
   EXPECT_TRUE(core.view.paused());
 }
 
+TEST(EtcdView, KeptDatabaseIsReadWithoutAFurtherChange) {
+  CoreFixture core;
+  const verdict::DatabaseCopy kept{"7", node_id(1), 1, 500};
+  core.etcd.put(record::founded_key("app"), record::to_json(record::Founded{"token", kCluster, 1, {}, 0, kept}));
+  core.etcd.put(record::patroni_initialize_key("app"), "7");
+  keys_read_in(core, 12);
+  EXPECT_EQ(core.view.database(), "7");
+}
+
 TEST(EtcdView, AnswerOfOtherClusterIsForgottenWithoutAChange) {
   CoreFixture core;
+  keys_read_in(core, 9);
   core.etcd.cluster = ClusterId{0xbad};
   keys_read_in(core, 1);
   EXPECT_NE(core.view.problem(), "");
