@@ -45,7 +45,15 @@ void Replication::perform(std::size_t host, const supervisor::DeleteDumps& order
   const auto goes = [&order](const auto& dump) {
     return std::ranges::contains(order.dumps, dump.first);
   };
-  if (order.why != Why::kLastWayBack && !whole.empty() && std::ranges::all_of(whole, goes))
+  // In a large cluster, some nodes leave the copies to others.
+  const auto has_newer = [&whole](const Node& other) {
+    const health::Dumps& its = other.room.dumps.whole;
+    return !its.empty() && its.rbegin()->first > whole.rbegin()->first;
+  };
+  const bool last_goes = !whole.empty() && std::ranges::all_of(whole, goes);
+  const bool is_replaced =
+      last_goes && order.why == Why::kExpired && std::ranges::any_of(nodes_, has_newer);
+  if (last_goes && order.why != Why::kLastWayBack && !is_replaced)
     sim_.violate("last-dump-stays", seen_.host(host).name + " deletes its last dump");
   sim_.count(order.why == Why::kExpired ? "happened: a dump expired"
                                         : "happened: a dump made room");
