@@ -27,6 +27,7 @@ inline constexpr ExcuseText kExcuses[] = {
     {"first-step-to-secret",
      "The last standby took its first step to a new secret, after it had waited three minutes for "
      "a node that was down."},
+    {"dumps-left-to-others", "A node's last dump expired while five other nodes had a newer one."},
     {"clock-leapt-in-repair",
      "A repaired node released the maintenance lock early, because its clock jumped past its 20 s "
      "wait."},

@@ -102,9 +102,8 @@ inline constexpr InvariantText kInvariants[] = {
      "The last dump or the old version is given up only on a nearly full disk, and only if that "
      "makes room for writes."},
     {"last-dump-stays",
-     "A node's last dump goes only as a way back that is given up, or when it expires while "
-     "another "
-     "node has a newer one."},
+     "A node's last dump goes only as a way back that is given up, never because it has expired or "
+     "is in the way."},
     {"writers-stay", "Sessions are ended for filling the disk only while writes are refused."},
     {"readers-stay", "A standby ends its idle readers only if they then get a better server."},
     {"password-is-agreed",

@@ -8,6 +8,7 @@ namespace health = supervisor::health;
 namespace {
 constexpr Duration kSimulatedNight = seconds(40);
 constexpr Duration kDumpTaskTakes = seconds(3);
+constexpr std::ptrdiff_t kPromisedCopies = 5;
 constexpr std::uint64_t kOneRunOfThese = 4;  // has dumps. They would slow all runs down
 }  // namespace
 
@@ -45,16 +46,15 @@ void Replication::perform(std::size_t host, const supervisor::DeleteDumps& order
   const auto goes = [&order](const auto& dump) {
     return std::ranges::contains(order.dumps, dump.first);
   };
-  // In a large cluster, some nodes leave the copies to others.
-  const auto has_newer = [&whole](const Node& other) {
-    const health::Dumps& its = other.room.dumps.whole;
-    return !its.empty() && its.rbegin()->first > whole.rbegin()->first;
-  };
-  const bool last_goes = !whole.empty() && std::ranges::all_of(whole, goes);
-  const bool is_replaced =
-      last_goes && order.why == Why::kExpired && std::ranges::any_of(nodes_, has_newer);
-  if (last_goes && order.why != Why::kLastWayBack && !is_replaced)
-    sim_.violate("last-dump-stays", seen_.host(host).name + " deletes its last dump");
+  if (order.why != Why::kLastWayBack && !whole.empty() && std::ranges::all_of(whole, goes)) {
+    const auto has_newer = [newest = whole.rbegin()->first](const Node& other) {
+      return other.room.dumps.whole.upper_bound(newest) != other.room.dumps.whole.end();
+    };
+    if (order.why == Why::kExpired && std::ranges::count_if(nodes_, has_newer) >= kPromisedCopies)
+      sim_.excuse("dumps-left-to-others");
+    else
+      sim_.violate("last-dump-stays", seen_.host(host).name + " deletes its last dump");
+  }
   sim_.count(order.why == Why::kExpired ? "happened: a dump expired"
                                         : "happened: a dump made room");
   sim_.at(milliseconds(10), [this, host, order] {
