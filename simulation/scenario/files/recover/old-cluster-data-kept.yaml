@@ -8,6 +8,7 @@ faults:
   - {at: 10s, fault: row-removed, on: node-0, for: 30m}
   - {at: 10s, fault: disk-lost, on: [node-1, node-2], for: 1s}
   - {at: 20m, fault: new-database, on: node-1}
+  - {at: 26m, fault: postgres-leads, on: node-1}  # of two clusters without a primary, either may go on
 expect:
   - {from: 11s, within: 25m, that: {clusters: 2}}
   - {from: 35m, within: 5m, that: {says: {on: node-0, text: "stays down here"}}}
