@@ -112,13 +112,14 @@ JOB = "DO 'BEGIN FOR step IN 1..8 LOOP PERFORM pg_sleep(1); COMMIT; END LOOP; EN
 
 def test_server_tells_what_a_move_would_destroy(make_cluster):
     source = (ROOT / "supervisor/daemon/probes/network/traffic.cpp").read_text()
-    query = "".join(re.findall(r'R"\((.*?)\)"', source, re.DOTALL))
+    query = "".join(re.findall(r'R"\((.*?)\)"', source, re.DOTALL)).replace("$1", "'of_a_node'")
     node = make_cluster(1, env={"POSTGRES_SETTINGS": "wal_level=logical"}).wait_healthy()
 
     def obstacle():
         return node.exec("psql", "-U", "postgres", "-Atc", query, user="postgres").stdout.strip()
 
     with Wire(node.address, 5432, node.env["POSTGRES_SUPERUSER_PASSWORD"], user="postgres") as session:
+        session.sql("SELECT pg_create_physical_replication_slot('of_a_node')")
         for makes, words, ends in LOSSES:
             session.sql(makes)
             assert words in obstacle()
