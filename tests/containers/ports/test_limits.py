@@ -236,13 +236,18 @@ def test_stranger_guesses_ten_passwords_a_second_at_each_port(make_cluster):
     def admits(port):
         return node.sql("SELECT true", port=port, **APP)
 
+    def time_of_login(port):
+        """At the pool, an address's first login begins the ten seconds, even with the right password."""
+        began = time.monotonic()
+        return admits(port) and began
+
     cluster = make_cluster(1, start=False, env=APP_VARIABLES)
     node, = cluster.nodes
     node.env["TRUSTED_NETWORKS"] = f"{cluster.subnet}.3"
     cluster.start()
+    wait_until("the node is healthy", lambda: node.status()["health"] == "healthy")
     for port in (6432, 5433, 5434):
-        wait_until("the right password works", lambda: admits(port), step=2)
-        began = time.monotonic()
+        began = wait_until("the right password works", lambda: time_of_login(port), step=2)
         with concurrent.futures.ThreadPoolExecutor(8) as threads:
             answers = [each for future in [threads.submit(guess, port) for _ in range(400)]
                        if not future.exception() and (each := future.result())]
