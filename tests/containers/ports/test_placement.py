@@ -128,6 +128,7 @@ def test_server_tells_what_a_move_would_destroy(make_cluster):
         session.begin(JOB)
         wait_until("the job is in the way", lambda: "a moment without a long" in obstacle(), timeout=30)
         session.result()
+        session.sql("SELECT pg_drop_replication_slot('of_a_node')")  # fails unless it was there all the time
 
 
 @pytest.mark.alone
