@@ -8,6 +8,7 @@ import pytest
 from flux_hosts import FluxApp
 from stores import (POSTGRES, S3_KEY, S3_SECRET, Bucket, accept_loss, archive, configure, folder_store, lose_all_nodes, numbers,
                     start_with_backup, status_text, wait_for_status)
+from symptoms import wait_for_condition
 from test_alerts import Receiver
 from waiting import run, wait_until
 
@@ -50,6 +51,7 @@ def delete_all_volumes(app, **variables):
 def assert_waits(nodes, words):
     """A node that had no doubt would have begun etcd within seconds."""
     for node in nodes:
+        wait_for_condition(node, "no-database")  # another problem may have the words earlier
         assert "[no-database]" in wait_for_status(node, words)
     time.sleep(10)
     for node in nodes:
