@@ -7,7 +7,8 @@
 // reason that database/tools/fluxpg/cores.py gives.
 //
 // PostgreSQL has no hook for the start of every kind of process. But each of these commits a
-// transaction when it has started. Until then it keeps its priority, so a login is quick.
+// transaction when it has started. Until then it keeps its priority, so a login is quick. So does
+// a refused one, which would otherwise hold its place among the sessions while it ends slowly.
 #include <postgres.h>
 
 #include <fluxpg/contract.h>
@@ -19,6 +20,7 @@
 #include "miscadmin.h"
 #include "replication/walsender.h"
 
+#include "database/extension/creation.h"
 #include "database/extension/parts.h"
 
 static bool name_begins_with(const Port* port, const char* text) {
@@ -66,7 +68,10 @@ static void move_to_cores_of_clients(void) {
 // After a failure, the process runs as on a plain server.
 static void yield_once(XactEvent event, void* unused) {
   static bool has_decided;
-  if (has_decided)
+  if (has_decided || event != XACT_EVENT_PRE_COMMIT)
+    return;
+  // Clients that wait for the set-up log in again and again. It would starve behind their logins.
+  if (works_for_clients() && is_being_set_up())
     return;
   has_decided = true;
   if (!works_for_clients())

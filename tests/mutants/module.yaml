@@ -42,6 +42,20 @@
       text: (void)setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS);
       becomes: ''
 
+- name: refused-login-does-not-yield
+  test: containers/healing/test_precedence.py::test_refused_login_ends_without_yielding
+  changes:
+    - file: database/extension/precedence.c
+      text: if (has_decided || `event != XACT_EVENT_PRE_COMMIT`)
+      becomes: (event != XACT_EVENT_PRE_COMMIT && event != XACT_EVENT_ABORT)
+
+- name: set-up-does-not-yield
+  test: containers/first_start/test_first_start.py::test_set_up_does_not_yield_to_the_logins_that_wait_for_it
+  changes:
+    - file: database/extension/precedence.c
+      text: if (works_for_clients() && `is_being_set_up()`)
+      becomes: false
+
 - name: clients-have-own-cores
   test: containers/healing/test_precedence.py::test_quota_separates_the_cores_until_it_is_gone
   changes:

@@ -44,7 +44,7 @@ def check_log_names(rig):
 
 
 def check_priority(rig):
-    """Each session and worker ends a transaction when it has started."""
+    """Each session and worker commits a transaction when it has started."""
     rig.start_primary()
     session = rig.connect()
     # The session was started with the postmaster's priority, and so is its worker.

@@ -140,6 +140,14 @@ def test_clients_wait_for_a_slow_file_and_for_corrections(make_cluster, tmp_path
     assert passes_health_check(node)
 
 
+def test_set_up_does_not_yield_to_the_logins_that_wait_for_it(make_cluster, tmp_path):
+    nice = "SELECT split_part(pg_read_file('/proc/self/stat'), ' ', 19)"
+    cluster = make_cluster(1, **with_files(tmp_path, {"1.sql": TABLE + f"INSERT INTO ran (name) {nice};"}))
+    node = cluster.wait_healthy()
+    assert at_socket(node, RAN) == ["0"]
+    assert at_socket(node, nice) == ["19"]
+
+
 def test_edit_just_before_a_file_runs_is_no_correction(make_cluster, tmp_path):
     cluster = make_cluster(1, **with_files(tmp_path, {"1.sql": TABLE + note("begun") + AWAIT_GO, "2.sql": "a template"}))
     node, = cluster.nodes

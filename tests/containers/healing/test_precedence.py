@@ -9,6 +9,7 @@ from cluster import PGDATA
 from computing import all_still_compute, computing, limit_cores
 from symptoms import conditions, timeline, wait_for_condition
 from waiting import wait_until
+from wire import Refused, Wire
 
 LOWEST = 19
 NICE_OF = "split_part(split_part(pg_read_file('/proc/' || pid || '/stat', 0, 999, true), ') ', 2), ' ', 17)::int"
@@ -40,6 +41,25 @@ def test_parallel_worker_yields(shared_node):
 def test_clone_yields(shared_node):
     shared_node.exec("sh", "-c", "timeout 20 pg_basebackup -U postgres -D /tmp/clone -r 32k -c fast -X none > /dev/null 2>&1 &")
     assert wait_until("it runs", lambda: priorities(shared_node, "query ~ '^BASE_BACKUP'"), step=0.1) == {LOWEST}
+
+
+def test_refused_login_ends_without_yielding(make_cluster):
+    node = make_cluster(1, env=APP_VARIABLES).wait_healthy()
+    postmaster = node.exec("head", "-1", f"{PGDATA}/postmaster.pid").stdout.strip()
+
+    def signal(name):
+        node.exec("sh", "-c", f"kill -{name} {postmaster}")
+
+    def of_ended_children():
+        lines = node.exec("sh", "-c", "cat /proc/[0-9]*/stat", check=False).stdout.splitlines()
+        return [int(fields[16]) for fields in (line.rsplit(") ", 1)[1].split() for line in lines) if fields[:2] == ["Z", postmaster]]
+
+    # A stopped postmaster leaves its child to be looked at.
+    with pytest.raises(Refused, match="28P01"):
+        Wire(node.address, 5432, "wrong", tls=True, user="app", database="appdb", before_proof=lambda _: signal("STOP"))
+    ended = wait_until("the session has ended", of_ended_children, step=0.1)
+    signal("CONT")
+    assert max(ended) < LOWEST
 
 
 def cores(node, process):
