@@ -30,9 +30,7 @@ RUN add-packages bison bzip2 flex libicu-dev liblz4-dev libxml2-dev libzstd-dev 
 
 FROM server AS checked-module
 ARG PG_MAJOR
-COPY base base/
-COPY database database/
-COPY docker/image docker/image/
+COPY --from=module /source/ ./
 # PL/pgSQL stays that of the image, so its header was not installed above.
 COPY --from=module /headers/plpgsql.h /usr/local/include/
 RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS="$(find /checked -type d -name server)" \
