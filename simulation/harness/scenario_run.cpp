@@ -264,6 +264,7 @@ class Stage {
   }
 
   void found() {
+    const Descriptor turn = turn_to_start();
     std::vector<std::size_t> all;
     for (std::size_t node = 0; node < first_.nodes; ++node) {
       all.push_back(node);

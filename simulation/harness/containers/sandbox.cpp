@@ -1,14 +1,19 @@
 #include "simulation/harness/containers/sandbox.hpp"
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <fstream>
 #include <iterator>
 #include <set>
+#include <thread>
 
 #include "base/ids.hpp"
 #include "simulation/harness/containers/disk.hpp"
 #include "simulation/harness/containers/failure.hpp"
+#include "simulation/harness/containers/interrupt.hpp"
 
 namespace fluxpg::harness {
 
@@ -109,6 +114,16 @@ void remove_leftovers() {
     if (owner(each.substr(0, each.find('.'))) != each)
       remove_all(each);
   }
+}
+
+Descriptor turn_to_start() {
+  Descriptor program(::open("/proc/self/exe", O_RDONLY | O_CLOEXEC));
+  // A blocking call would not notice Ctrl-C, because the signals are held back.
+  while (::flock(program.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    stop_if_interrupted();
+    std::this_thread::sleep_for(milliseconds(200));
+  }
+  return program;
 }
 
 Words Sandbox::label() {

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "base/descriptor.hpp"
 #include "simulation/harness/containers/command.hpp"
 
 namespace fluxpg::harness {
@@ -14,6 +15,10 @@ void check_machine(const std::string& image, std::size_t nodes);
 // Removes what earlier runs have left because they were killed, or kept their containers on
 // purpose.
 void remove_leftovers();
+
+// Waits until no other run of this program starts a cluster. Two that start at once starve each
+// other on two cores. The turn lasts until the result is closed.
+[[nodiscard]] Descriptor turn_to_start();
 
 class Sandbox {
  public:
