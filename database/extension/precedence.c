@@ -71,6 +71,7 @@ static void yield_once(XactEvent event, void* unused) {
   if (has_decided || event != XACT_EVENT_PRE_COMMIT)
     return;
   // Clients that wait for the set-up log in again and again. It would starve behind their logins.
+  // The process decides at its next commit instead. A clone has none, so it keeps its priority.
   if (works_for_clients() && is_being_set_up())
     return;
   has_decided = true;
