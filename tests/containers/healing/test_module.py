@@ -131,7 +131,7 @@ def test_temporary_objects_are_no_change(box):
 
 
 def test_promoted_standby_waits_for_the_old_lease(box):
-    """Its replay is paused, so it learns of the lease only when it is promoted."""
+    """It replays the lease just before it is promoted. A promotion that ends the pause itself may take as long as the lease."""
     mark = box.shell("python3 -c 'import fluxpg.contract as c; print(c.LOCAL_READS_MARK)'")
     run("docker", "exec", box.container, "install", "-D", "-m644", "/dev/null", mark)
     box.shell("echo 'fsync = off' >> old/postgresql.conf")
@@ -144,7 +144,7 @@ def test_promoted_standby_waits_for_the_old_lease(box):
     box.sql("new", "SELECT pg_wal_replay_pause(), pg_sleep(1)")
     # psql ends at the answer, which it does not know.
     box.shell("psql -p 5501 -U fluxpg_pool postgres -c '-- fluxpg: lease walreceiver' || true")
-    waited = box.shell("""psql -p 5502 -Atq -c "SELECT set_config('app.began', now()::text, false), pg_promote()" \
+    waited = box.shell("""psql -p 5502 -Atq -c "SELECT set_config('app.began', now()::text, false), pg_wal_replay_resume(), pg_promote()" \
                           -c 'CREATE TABLE t ()' -c "SELECT now() - current_setting('app.began')::timestamptz >= '0.9 s'" | tail -n 1""")
     assert waited == "t"
 
