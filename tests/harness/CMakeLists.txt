@@ -70,6 +70,8 @@ endforeach()
 # Five nodes with their clients need both cores.
 set_tests_properties(Harness.holder-cut-off-with-primary Harness.all-rows-expire Harness.grows-shrinks-and-moves Harness.two-too-many
   PROPERTIES RUN_SERIAL TRUE)
+# So do three with pgbench. Beside another cluster, the sessions get too little processor time to end within Flux's 10 s.
+set_tests_properties(Harness.handover PROPERTIES RUN_SERIAL TRUE)
 
 set(logs ${PROJECT_BINARY_DIR}/logs)
 foreach(test ${claims})
