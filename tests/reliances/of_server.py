@@ -120,7 +120,7 @@ def check_new_timeline(rig):
     rig.start_cluster(standbys=("standby", "other"), quorum=2)
     rig.sql("INSERT INTO t SELECT generate_series(1, 20000)")
     wait_until(lambda: rig.sql("SELECT count(*) FROM t", "standby") == "20001")
-    rig.pg_ctl("primary", "stop", "-m", "immediate")
+    rig.pg_ctl("primary", "stop", "-m", "fast")  # both standbys get all WAL; one that is ahead could not follow the other
     rig.pg_ctl("other", "promote")
     rig.change("standby", "primary_slot_name", "")
     rig.change("standby", "primary_conninfo", f"port={PORTS['other']} user=postgres")
