@@ -139,7 +139,7 @@ def check_waiting_commits(rig):
         rig.begin_to_wait("UPDATE t SET n = 2")
         wait_until(lambda: session.sql(f"SELECT {SERVER} || n FROM t") == "standby2")
         session.begin(f"SELECT (TABLE t) {AT_PRIMARY}")
-        assert is_silent(session)
+        assert is_silent(session, 0.3)  # after a second, the primary would answer without that commit
     expect(session.result(), [["2"]])
 
 
