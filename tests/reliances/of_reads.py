@@ -133,14 +133,25 @@ def check_role_changes(rig):
 
 def check_waiting_commits(rig):
     """waitLock and waitLSN tell which commits a standby may show before the primary does."""
+    def ask_primary_for_waiting_commit(n):
+        rig.begin_to_wait(f"UPDATE t SET n = {n}")
+        wait_until(lambda: session.sql(f"SELECT {SERVER} || n FROM t") == f"standby{n}")
+        asked = time.monotonic()
+        session.begin(f"SELECT (TABLE t) {AT_PRIMARY}")
+        return asked
+
     rig.start_local_reads(standbys=("standby", "other"), quorum=2)
     session = reads_locally(rig.client())
     with rig.without_wal("other"):
-        rig.begin_to_wait("UPDATE t SET n = 2")
-        wait_until(lambda: session.sql(f"SELECT {SERVER} || n FROM t") == "standby2")
-        session.begin(f"SELECT (TABLE t) {AT_PRIMARY}")
-        assert is_silent(session, 0.3)  # after a second, the primary would answer without that commit
+        ask_primary_for_waiting_commit(2)
+        assert is_silent(session, 0.3)  # the commit ends within the second that the primary waits for it
     expect(session.result(), [["2"]])
+
+    reads_locally(session)
+    with rig.without_wal("other"):
+        asked = ask_primary_for_waiting_commit(3)
+        session.result()
+        assert time.monotonic() - asked >= 1, "the primary has not waited that second"
 
 
 def check_invalidations(rig):
