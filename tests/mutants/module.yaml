@@ -134,7 +134,7 @@
       becomes: false
 
 - name: old-leases-are-waited-out
-  test: containers/healing/test_module.py::test_promoted_standby_waits_for_the_old_lease
+  test: containers/healing/test_module.py::test_promoted_standby_waits_for_the_old_lease[resumed]
   changes:
     - file: database/extension/reads/waits.c
       text: await_old_leases();

@@ -130,8 +130,9 @@ def test_temporary_objects_are_no_change(box):
     assert box.sql("old", "SHOW fluxpg.changes") == "1"
 
 
-def test_promoted_standby_waits_for_the_old_lease(box):
-    """It replays the lease just before it is promoted. A promotion that ends the pause itself may take as long as the lease."""
+@pytest.mark.parametrize("promote", ["pg_promote()", "pg_wal_replay_resume(), pg_promote()"], ids=["paused", "resumed"])
+def test_promoted_standby_waits_for_the_old_lease(box, promote):
+    """Its replay is paused, so it learns of the lease late. Only `resumed` is always promoted in less time than the lease lasts."""
     mark = box.shell("python3 -c 'import fluxpg.contract as c; print(c.LOCAL_READS_MARK)'")
     run("docker", "exec", box.container, "install", "-D", "-m644", "/dev/null", mark)
     box.shell("echo 'fsync = off' >> old/postgresql.conf")
@@ -144,7 +145,7 @@ def test_promoted_standby_waits_for_the_old_lease(box):
     box.sql("new", "SELECT pg_wal_replay_pause(), pg_sleep(1)")
     # psql ends at the answer, which it does not know.
     box.shell("psql -p 5501 -U fluxpg_pool postgres -c '-- fluxpg: lease walreceiver' || true")
-    waited = box.shell("""psql -p 5502 -Atq -c "SELECT set_config('app.began', now()::text, false), pg_wal_replay_resume(), pg_promote()" \
+    waited = box.shell(f"""psql -p 5502 -Atq -c "SELECT set_config('app.began', now()::text, false), {promote}" \
                           -c 'CREATE TABLE t ()' -c "SELECT now() - current_setting('app.began')::timestamptz >= '0.9 s'" | tail -n 1""")
     assert waited == "t"
 
